@@ -74,6 +74,9 @@ export interface RefundedPieces extends Pieces {
 
 export const useChangeAddress = (order: Seen) => useStep<Readonly<Record<string, string>>>(order, 'address');
 
+export const useChangeBillingAddress = (order: Seen) =>
+  useStep<{ readonly billingAddress: Readonly<Record<string, string>> | null }>(order, 'customer');
+
 export const useChangeCustomer = (order: Seen) => useStep<Readonly<Record<'name' | 'email', string>>>(order, 'customer');
 
 /** For an order that has left, it replaces the tracking data. `send` would keep a field that the user has emptied. */

@@ -1,4 +1,4 @@
-import { Notification, Stack } from '@mantine/core';
+import { Notification, Stack, Text } from '@mantine/core';
 import { useSyncExternalStore } from 'react';
 
 interface Toast {
@@ -36,7 +36,9 @@ export const Toasts = () => {
     <Stack role="status" gap="xs" pos="fixed" right={16} bottom={80} w={360} maw="calc(100vw - 32px)" style={{ zIndex: 500 }}>
       {shown.map(({ id, text }) => (
         <Notification key={id} role="none" onClose={() => dismiss(id)} closeButtonProps={{ 'aria-label': 'Dismiss' }} withBorder>
-          {text}
+          <Text inherit lineClamp={6} style={{ overflowWrap: 'anywhere' }}>
+            {text}
+          </Text>
         </Notification>
       ))}
     </Stack>

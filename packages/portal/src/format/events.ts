@@ -84,9 +84,11 @@ const findRefund = ({ type, data }: Event, { cancellations = [], returns = [] }:
 };
 
 /** An erased event has no customer. */
-const customerDetails = (customer: unknown): readonly string[] => {
+const customerDetails = ({ customer, billingAddress }: Event['data']): readonly string[] => {
   const { name, email } = (customer ?? {}) as { readonly name?: unknown; readonly email?: unknown };
-  return [name, email].filter((value) => typeof value === 'string');
+  const contact = [name, email].filter((value) => typeof value === 'string');
+  if (!customer || billingAddress === undefined) return contact;
+  return [...contact, billingAddress ? 'New billing address' : 'Billing address removed'];
 };
 
 /** The pieces, amount, voucher code and reasons in an event. */
@@ -100,7 +102,7 @@ export const eventDetails = ({ type, data }: Event, order: OrderParts = { items:
   if (type === 'order.held' && data['untilPaid'] === true) return ['Until it is paid'];
   if (type === 'payment.dispute-closed' && text('outcome') === 'lost')
     return [showMoney(lessVoucher(amount, text('returned') || '0', currency), currency)];
-  if (type === 'order.customer-changed') return customerDetails(data['customer']);
+  if (type === 'order.customer-changed') return customerDetails(data);
   // Other producers may publish events about an order, with data of any shape.
   if (Object.hasOwn(eventTitles, type) && Array.isArray(data['lines']))
     return [

@@ -1,6 +1,6 @@
 import type { LineQuantity, OrderResponse } from '@ordermill/contracts';
+import { type Item, nameItem } from './items.js';
 
-type Item = OrderResponse['items'][number];
 type WithItems = Pick<OrderResponse, 'items'>;
 
 export const isGoods = (item: Item): boolean => item.kind === 'goods';
@@ -18,7 +18,7 @@ export const countOf = (lines: readonly LineQuantity[]): number => lines.reduce(
 
 /** `2 × Mug · 1 × Teapot`. */
 export const piecesText = ({ items }: WithItems, lines: readonly LineQuantity[]): string =>
-  lines.map(({ line, quantity }) => `${quantity} × ${items[line]?.name ?? `line ${line}`}`).join(' · ');
+  lines.map(({ line, quantity }) => `${quantity} × ${nameItem(items, line)}`).join(' · ');
 
 /** Whether parcels need a list of their own. An order that left in one parcel has only its shipment. */
 export const isInParcels = ({ fulfilment, parcels = [] }: Pick<OrderResponse, 'fulfilment' | 'parcels'>): boolean =>

@@ -5,13 +5,13 @@ import { Panel } from '../components/page.js';
 import { addressText, oneLine } from '../format/address.js';
 import { isInParcels } from '../format/pieces.js';
 
-interface DeliveryProps {
+interface AddressPanelProps {
   readonly order: OrderResponse;
   /** Shown next to the title. With it, the panel shows also for an order without an address. */
   readonly action?: ReactNode;
 }
 
-export const DeliveryPanel = ({ order, action }: DeliveryProps): ReactNode => {
+export const DeliveryPanel = ({ order, action }: AddressPanelProps): ReactNode => {
   const { shippingAddress } = order;
   const shipment = isInParcels(order) ? null : order.shipment;
   return (
@@ -19,8 +19,7 @@ export const DeliveryPanel = ({ order, action }: DeliveryProps): ReactNode => {
       <Panel title="Delivery" aside={action}>
         <Facts
           facts={[
-            ['Address', shippingAddress ? addressText(shippingAddress) : 'None given'],
-            ['Phone', oneLine(shippingAddress?.phone)],
+            ...listAddressFacts(shippingAddress),
             ['Carrier', shipment?.carrier],
             ['Tracking number', shipment?.trackingNumber],
           ]}
@@ -34,6 +33,18 @@ export const DeliveryPanel = ({ order, action }: DeliveryProps): ReactNode => {
     )
   );
 };
+
+export const BillingPanel = ({ order: { billingAddress }, action }: AddressPanelProps): ReactNode =>
+  (billingAddress ?? action) && (
+    <Panel title="Billing" aside={action}>
+      <Facts facts={listAddressFacts(billingAddress)} />
+    </Panel>
+  );
+
+const listAddressFacts = (address: OrderResponse['shippingAddress']): readonly Fact[] => [
+  ['Address', address ? addressText(address) : 'None given'],
+  ['Phone', oneLine(address?.phone)],
+];
 
 type Fact = readonly [label: string, value: string | null | undefined];
 

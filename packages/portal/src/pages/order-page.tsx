@@ -7,7 +7,7 @@ import { PageHeader } from '../components/page.js';
 import { hasParts } from '../format/pieces.js';
 import { awaitsOnlyApprovals, orderName } from '../format/words.js';
 import { CancelOrder } from './cancel-order.js';
-import { DeliveryPanel } from './order-details.js';
+import { BillingPanel, DeliveryPanel } from './order-details.js';
 import { MoneyPanel, PaymentPanel } from './order-payment.js';
 import { ItemsPanel, LoadedOrder, OrderLabels, OrderProgress, OrderStatusBadge, type OrderViewProps } from './order-view.js';
 import { PayOrder } from './payment-actions.js';
@@ -66,6 +66,7 @@ const Order = (view: OrderViewProps): ReactNode => {
         </Stack>
         <Stack flex="2 1 300px" miw={0}>
           <DeliveryPanel order={order} />
+          <BillingPanel order={order} />
           <Suspense>
             <HistoryPanel {...view} />
           </Suspense>

@@ -1,12 +1,13 @@
 // The parcels, cancelled items and returns of an order, for its customer and for staff.
 import { Anchor, Box, Group, Stack, Text } from '@mantine/core';
-import type { ParcelResponse, ReturnResponse } from '@ordermill/contracts';
+import type { LineQuantity, ParcelResponse, ReturnResponse } from '@ordermill/contracts';
 import type { ReactNode } from 'react';
+import { ItemLabel } from '../components/item-label.js';
 import { Panel } from '../components/page.js';
 import { StatusBadge } from '../components/values.js';
 import { dateAndTime } from '../format/dates.js';
 import { refundText } from '../format/money.js';
-import { countOf, isInParcels, piecesLeft, piecesText } from '../format/pieces.js';
+import { countOf, isInParcels, piecesLeft } from '../format/pieces.js';
 import { type Badge, orderStatuses } from '../format/words.js';
 import type { OrderProps } from './order-view.js';
 
@@ -36,7 +37,8 @@ export const ParcelsPanel = ({ order, actions }: PartsProps<ParcelResponse>): Re
           key={parcel.number}
           title={`Parcel ${parcel.number}`}
           badge={orderStatuses[parcel.status]}
-          pieces={piecesText(order, parcel.lines)}
+          order={order}
+          pieces={parcel.lines}
           details={[dateAndTime(parcel.deliveredAt ?? parcel.sentAt), parcel.carrier, parcel.trackingNumber]}
         >
           {parcel.trackingUrl && (
@@ -47,9 +49,7 @@ export const ParcelsPanel = ({ order, actions }: PartsProps<ParcelResponse>): Re
           {actions?.(parcel)}
         </Part>
       ))}
-      {order.fulfilment === 'partial' && (
-        <Part title="Still to send" pieces={piecesText(order, piecesLeft(order))} details={[]} />
-      )}
+      {order.fulfilment === 'partial' && <Part title="Still to send" order={order} pieces={piecesLeft(order)} details={[]} />}
     </Parts>
   );
 
@@ -57,11 +57,7 @@ const CancellationsPanel = ({ order }: OrderProps): ReactNode =>
   Boolean(order.cancellations?.length) && (
     <Parts title="Cancelled items">
       {order.cancellations?.map(({ number, lines, refund, createdAt }) => (
-        <Part
-          key={number}
-          pieces={piecesText(order, lines)}
-          details={[dateAndTime(createdAt), refundText(refund, order.currency)]}
-        />
+        <Part key={number} order={order} pieces={lines} details={[dateAndTime(createdAt), refundText(refund, order.currency)]} />
       ))}
     </Parts>
   );
@@ -83,7 +79,8 @@ const ReturnsPanel = ({ order, actions }: PartsProps<ReturnResponse>): ReactNode
             key={number}
             title={`Return ${number}`}
             badge={returnStatuses[status]}
-            pieces={piecesText(order, status === 'received' ? received : lines)}
+            order={order}
+            pieces={status === 'received' ? received : lines}
             details={[
               dateAndTime(closedAt ?? openedAt),
               isShort ? `${countOf(received)} of ${countOf(lines)} pieces arrived` : null,
@@ -106,15 +103,15 @@ const Parts = ({ title, children }: { readonly title: string; readonly children:
   </Panel>
 );
 
-interface PartProps {
+interface PartProps extends OrderProps {
   readonly title?: string;
   readonly badge?: Badge;
-  readonly pieces: string;
+  readonly pieces: readonly LineQuantity[];
   readonly details: readonly (string | null)[];
   readonly children?: ReactNode;
 }
 
-const Part = ({ title, badge, pieces, details, children }: PartProps): ReactNode => (
+const Part = ({ order, title, badge, pieces, details, children }: PartProps): ReactNode => (
   <Box component="li" display="block">
     {title && (
       <Group justify="space-between" wrap="nowrap">
@@ -122,7 +119,11 @@ const Part = ({ title, badge, pieces, details, children }: PartProps): ReactNode
         {badge && <StatusBadge badge={badge} />}
       </Group>
     )}
-    <Text>{pieces}</Text>
+    {pieces.map(({ line, quantity }) => (
+      <div key={line}>
+        {quantity} × <ItemLabel item={order.items[line]} />
+      </div>
+    ))}
     <Text size="sm" c="dimmed">
       {details.filter(Boolean).join(' · ')}
     </Text>

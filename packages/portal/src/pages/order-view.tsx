@@ -7,6 +7,7 @@ import { orderQuery, paymentQuery } from '../api/orders.js';
 import { ApiProblem } from '../api/request.js';
 import { useUser } from '../api/session.js';
 import { CopyIcon } from '../components/copy-button.js';
+import { ItemLabel } from '../components/item-label.js';
 import { Failure } from '../components/message.js';
 import { PageHeader, Panel, useIsNarrow } from '../components/page.js';
 import { OrderLinks } from '../components/shop-links.js';
@@ -120,19 +121,11 @@ export const CancelledNotice = ({ order }: OrderProps): ReactNode => {
   );
 };
 
-/** What the storefront has added to an item, such as an engraving. */
-export const ItemMetadata = ({ item }: { readonly item: OrderProps['order']['items'][number] | undefined }): ReactNode =>
-  Object.entries(item?.metadata ?? {}).map(([name, value]) => (
-    <Text key={name} size="sm" style={{ whiteSpace: 'pre-line' }}>
-      {name}: {value}
-    </Text>
-  ));
-
 /** A longer list is folded, so that the totals below it stay near the top of the page. */
 const maxUnfoldedItems = 8;
 const itemsWhileFolded = 5;
 
-export const ItemsPanel = ({ order, withMetadata = false }: OrderProps & { readonly withMetadata?: boolean }): ReactNode => {
+export const ItemsPanel = ({ order }: OrderProps): ReactNode => {
   const { items, currency } = order;
   const isNarrow = useIsNarrow();
   const [showsAll, setShowsAll] = useState(false);
@@ -161,13 +154,7 @@ export const ItemsPanel = ({ order, withMetadata = false }: OrderProps & { reado
             return (
               <Table.Tr key={`${item.name} ${index}`}>
                 <Table.Td style={{ overflowWrap: 'anywhere' }}>
-                  {item.name}
-                  {item.sku && (
-                    <Text size="xs" c="dimmed">
-                      {item.sku}
-                    </Text>
-                  )}
-                  {withMetadata && <ItemMetadata item={item} />}
+                  <ItemLabel item={item} />
                   {isNarrow && price}
                   <Text size="sm" fw={600}>
                     {progressText(order, item)}

@@ -1,8 +1,8 @@
 import { asShown, desktop, expect, phone, signIn, skipWithoutBrowser, visit } from '../support/browser.js';
 import { customerOf } from '../support/customer.js';
-import { judge } from '../support/judge.js';
+import { judge, judgeBothLooks } from '../support/judge.js';
 import { theShop, warehouseSettings } from '../support/shop.js';
-import { startAction } from '../support/staff.js';
+import { confirm, panel, press, startAction } from '../support/staff.js';
 
 describe('The portal of a shop with a storefront and a warehouse', () => {
   before(function () {
@@ -15,7 +15,7 @@ describe('The portal of a shop with a storefront and a warehouse', () => {
     await place({ amount: 9, description: 'test beans', customer: { id: '110169484474386276334'.repeat(3) } });
     const { id } = await place({
       description: 'test espresso machine',
-      items: [{ name: 'Espresso machine', sku: 'EM-9', price: '899.00', metadata: { engraving: 'For Özlem' } }],
+      items: [{ name: 'Espresso machine', sku: 'EM-9', price: '899.00', metadata: { engraving: 'For Özlem', _bin: 'A4' } }],
       customer: { id: 'demo', name: 'Özlem <b>Example</b>', email: 'oezlem@example.org' },
       shippingAddress: { name: 'Özlem <b>Example</b>', line1: 'Mühlweg 1', postalCode: '50667', city: 'Köln', country: 'DE' },
       billingAddress: { name: 'Example GmbH', line1: 'Domplatz 2', city: 'Köln', country: 'DE' },
@@ -30,7 +30,7 @@ describe('The portal of a shop with a storefront and a warehouse', () => {
     await judge(admin.page, 'orders-to-send');
     // Links to the customer's page lead admins to the shop.
     await admin.page.goto(`/orders/${id}`);
-    await admin.page.getByRole('region', { name: 'Customer', exact: true }).getByText('Domplatz 2').waitFor();
+    await panel(admin.page, 'Billing').getByText('Domplatz 2').waitFor();
     await admin.page.getByRole('table', { name: 'Items' }).getByText('engraving: For Özlem').waitFor();
     await admin.page.getByRole('button', { name: 'Mark as sent…' }).click();
     const dialog = admin.page.getByRole('dialog');
@@ -56,11 +56,81 @@ describe('The portal of a shop with a storefront and a warehouse', () => {
     await expect(delivery).toContainText('PX123');
     await expect(delivery.getByRole('link')).toHaveAttribute('href', 'https://post.example.org/PX123');
     await expect(page.getByRole('button', { name: 'Cancel order' })).toBeDisabled();
+    await expect(panel(page, 'Billing')).toContainText('Domplatz 2');
+    await expect(panel(page, 'Items')).toContainText('engraving: For Özlem');
+    await expect(page.getByRole('main')).not.toContainText('_bin');
     await judge(page, 'sent-order');
 
     await admin.page.getByRole('button', { name: 'Mark as delivered…' }).click();
     await dialog.getByRole('button', { name: 'Mark as delivered' }).click();
     await page.getByRole('status', { name: 'Status' }).getByText('Delivered').waitFor();
     expect(complaints).toEqual([]);
+  });
+
+  it('carries the metadata and billing address that an admin enters to the dialogs, the slip and a replacement', async () => {
+    const { url } = await theShop(warehouseSettings);
+    const { reaching } = customerOf(url, 'thisisanadmintoken');
+    const { page } = await visit(url, desktop);
+    const placeOrder = async () => {
+      await press(page, 'Place order');
+      await page.waitForURL(/orders\/[\da-f-]{36}$/);
+      await page.getByLabel('Dismiss').evaluateAll((buttons: HTMLElement[]) => buttons.forEach((button) => button.click()));
+      return reaching(page.url().slice(-36), 'confirmed');
+    };
+    await page.addInitScript(() => {
+      window.print = () => undefined;
+    });
+    await signIn(page, 'admin', '/shop/orders/new');
+    await panel(page, 'Customer').getByLabel('Name').fill('Ada Example');
+    await press(page, 'Add billing address');
+    await panel(page, 'Billing').getByLabel('Street and number').fill('Domplatz 2');
+    await panel(page, 'Billing').getByLabel('City').fill('Köln');
+    await panel(page, 'Billing').getByLabel('Country').selectOption('Germany');
+    await press(page, 'Add line');
+    const kept = { engraving: '<b>Good</b>\nluck', _bin: 'A4' };
+    for (const [index, metadata] of [kept, { engraving: 'W'.repeat(501) }].entries()) {
+      const line = page.getByRole('group', { name: `Line ${index + 1}` });
+      await line.getByLabel('Item').fill('Pen');
+      await line.getByLabel('Price').fill('0');
+      for (const [key, value] of Object.entries(metadata)) {
+        await line.getByRole('button', { name: 'Add metadata' }).click();
+        await page.keyboard.insertText(key);
+        await line.getByLabel('Value').last().fill(value);
+      }
+    }
+    await press(page, 'Place order');
+    await page.getByText('Value must have at most 500 characters').waitFor();
+    await page.locator('[aria-invalid=true]').fill('W'.repeat(200));
+    await page.evaluate(() => window.scrollTo(0, 0));
+    await judgeBothLooks(page, 'enter-metadata');
+    await placeOrder();
+    await page.reload();
+
+    await startAction(page, 'Print slip');
+    await expect(page.locator('.packing-slips')).toContainText('engraving: <b>Good</b> luck');
+    await expect(page.locator('.packing-slips')).not.toContainText('_bin');
+    await startAction(page, 'Cancel items…');
+    await page.getByRole('textbox', { name: '_bin: A4' }).waitFor();
+    await page.getByRole('textbox', { name: 'Pen engraving: WWW' }).fill('1');
+    await confirm(page, 'Cancel items');
+    await expect(panel(page, 'Cancelled items')).toContainText('engraving: WWW');
+    await expect(panel(page, 'What happened')).toContainText('1 × Pen (engraving: WWW');
+    await judgeBothLooks(page, 'long-metadata');
+
+    await startAction(page, 'Mark as sent…');
+    await confirm(page, 'Mark as sent');
+    await panel(page, 'Billing').getByRole('button', { name: 'Correct…' }).click();
+    await page.getByLabel('Company').fill('Example GmbH');
+    await confirm(page, 'Save address');
+    await expect(panel(page, 'What happened')).toContainText('New billing address');
+    await startAction(page, 'Send again…');
+    const replacement = await placeOrder();
+    expect(replacement.items.map(({ metadata }) => metadata)).toEqual([kept]);
+    expect(replacement.billingAddress).toMatchObject({ name: 'Ada Example', company: 'Example GmbH', line1: 'Domplatz 2' });
+
+    await page.reload();
+    await press(page, 'Remove…');
+    await confirm(page, 'Remove address');
+    await expect(panel(page, 'Billing')).toContainText('None given');
   });
 });

@@ -1,3 +1,4 @@
+import type { ShippingAddress } from '@ordermill/contracts';
 import { expect } from 'chai';
 import { addressText, oneLine } from '../../src/format/address.js';
 
@@ -12,6 +13,20 @@ describe('An address', () => {
       const address = { name: 'Ada', line1: 'Mill Lane', line2: null, city, region, postalCode, country };
       expect(addressText(address, 'en')).to.equal(`Ada\nMill Lane\n${lines}`);
     });
+
+  it('shows every field but the phone, which pages label separately', () => {
+    const fields: Record<Exclude<keyof ShippingAddress, 'country' | 'phone'>, string> = {
+      name: 'Ada',
+      company: 'Tea Ltd',
+      line1: 'Mill Lane',
+      line2: 'Flat 2',
+      city: 'Leeds',
+      region: 'Yorkshire',
+      postalCode: 'LS1',
+    };
+    for (const country of ['DE', 'US', 'GB'])
+      for (const value of Object.values(fields)) expect(addressText({ ...fields, country })).to.contain(value);
+  });
 
   it('shows the lines of one field with a comma between them', () => {
     for (const between of ['\n', '\r\n', '\r', ' \n\n ', ',\n', '\v', '\f', '\u0085', '\u2028', '\u2029', '\n\t'])

@@ -1,6 +1,6 @@
 import type { OrderResponse } from '@ordermill/contracts';
 import { expect } from 'chai';
-import { piecesLeft } from '../../src/format/pieces.js';
+import { piecesLeft, piecesText } from '../../src/format/pieces.js';
 import { hasLostGoods, isWholeOrder, piecesToReturn } from '../../src/pages/shop/changeable-pieces.js';
 
 const items: OrderResponse['items'] = [
@@ -13,6 +13,13 @@ const items: OrderResponse['items'] = [
 describe('The pieces of an order', () => {
   it('are left to send if they are goods, and neither sent nor cancelled', () => {
     expect(piecesLeft({ items })).to.deep.equal([{ line: 1, quantity: 2 }]);
+  });
+
+  it('are named with their details if they share a name, without empty values and keys for staff', () => {
+    const pen = { name: 'Pen', price: '20.00', quantity: 1, kind: 'goods' } as const;
+    const engraved = { ...pen, sku: 'PEN', metadata: { engraving: 'Good\nluck', note: '', _bin: 'A4' } };
+    const order = { items: [pen, engraved, { ...engraved, name: 'Cup' }] };
+    expect(piecesText(order, piecesLeft(order))).to.equal('1 × Pen · 1 × Pen (PEN, engraving: Good, luck) · 1 × Cup');
   });
 
   it('were given up if some were cancelled or returned, or if the order is cancelled', () => {

@@ -63,6 +63,26 @@ describe('An order that an admin enters', () => {
     );
   });
 
+  it('checks a billing address as it does the shipping address', () => {
+    const entry = { ...entryWith({ price: '5' }), billingAddress: emptyAddress };
+    expect(buildDraft(entry, 'storefront:new').billingAddress).to.equal(null);
+    const billingAddress = { ...emptyAddress, city: 'Köln' };
+    expect(checkEntry({ ...entry, billingAddress })).to.have.keys('billingAddress.line1', 'billingAddress.country');
+  });
+
+  it('trims the keys of metadata and ignores empty rows, but refuses a missing or repeated key', () => {
+    const metadata = [
+      { id: 0, key: ' _bin ', value: 'A4' },
+      { id: 1, key: '', value: ' ' },
+    ];
+    expect(buildDraft(entryWith({ price: '5', metadata }), 'storefront:new').items?.[0]?.metadata).to.deep.equal({ _bin: 'A4' });
+    const faulty = [...metadata, { id: 2, key: '_bin', value: 'B1' }, { id: 3, key: ' ', value: 'Good luck' }];
+    expect(checkEntry(entryWith({ price: '5', metadata: faulty }))).to.have.keys(
+      'items.0.metadataKeys.2',
+      'items.0.metadataKeys.3',
+    );
+  });
+
   it('is refused with an ambiguous price or a total below zero', () => {
     expect(checkEntry(entryWith({ price: '1.234' }))).to.have.keys('items.0.price');
     expect(checkEntry(entryWith({ price: '5' }, { kind: 'discount', price: '6' }))).to.have.keys('items');
@@ -107,6 +127,24 @@ describe('A replacement', () => {
     expect(shippingAddress?.line1).to.equal('Flat 2, 14 Mill Lane');
     expect([reference, replacedOrderId({ metadata })]).to.deep.equal(['Replaces #150FB667', original.id]);
     expect(otherMetadata({ metadata })).to.deep.equal([]);
+  });
+
+  it('keeps the billing address, and the metadata of items exactly', () => {
+    const metadata = { engraving: ' Good\r\nluck ', 'size ': 'L', size: '', _bin: 'A4' };
+    const items = [{ name: 'Pen', sku: 'PEN', price: '20.00', quantity: 1, metadata }];
+    const billingAddress = {
+      ...emptyAddress,
+      name: 'Accounts',
+      company: 'Mill Ltd',
+      line1: '2 Quay',
+      city: 'Hull',
+      country: 'GB',
+    };
+    const entry = prefillReplacement({ ...original, items, billingAddress }, 1);
+    expect(checkEntry(entry)).to.deep.equal({});
+    const draft = buildDraft(entry, 'storefront:new');
+    expect(draft.billingAddress).to.deep.equal(billingAddress);
+    expect(draft.items?.[0]).to.deep.include({ name: 'Pen', sku: 'PEN', metadata });
   });
 
   it('is not an order whose storefront uses the same metadata for something else', () => {

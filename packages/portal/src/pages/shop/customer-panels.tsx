@@ -8,7 +8,6 @@ import { withQuery } from '../../api/request.js';
 import { customerVouchersQuery } from '../../api/shop.js';
 import { Panel } from '../../components/page.js';
 import { Money, StatusBadge } from '../../components/values.js';
-import { addressText, oneLine } from '../../format/address.js';
 import { dateOnly } from '../../format/dates.js';
 import { orderName, voucherBadge } from '../../format/words.js';
 import { Loaded } from '../ops/parts.js';
@@ -29,14 +28,7 @@ export const CustomerPanel = ({ order }: OrderProps): ReactNode => (
     }
   >
     <Facts
-      facts={[
-        ['Name', order.customer?.name],
-        ['Email', order.customer?.email],
-        ['Id', order.userId],
-        ['Billing address', order.billingAddress && addressText(order.billingAddress)],
-        ['Billing phone', oneLine(order.billingAddress?.phone)],
-        ...otherMetadata(order),
-      ]}
+      facts={[['Name', order.customer?.name], ['Email', order.customer?.email], ['Id', order.userId], ...otherMetadata(order)]}
     />
     <Group mt="sm">
       <ChangeCustomer order={order} />

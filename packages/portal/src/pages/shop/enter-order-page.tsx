@@ -17,10 +17,12 @@ import { isZero } from '../../format/money.js';
 import { orderName } from '../../format/words.js';
 import { addressFields } from './change-address.js';
 import { type Field, FieldInput, RequiredLegend } from './form-dialog.js';
+import { MetadataFields } from './metadata-fields.js';
 import {
   buildDraft,
   checkEntry,
   copyRecipient,
+  emptyAddress,
   emptyEntry,
   emptyItem,
   entryTotal,
@@ -121,9 +123,10 @@ const OrderForm = ({ start }: { readonly start: OrderEntry }): ReactNode => {
             <CustomerFields {...part} />
             {entry.replaces === undefined && <DetailFields {...part} />}
           </Stack>
-          <Box flex="1 1 340px" miw={0}>
+          <Stack flex="1 1 340px" miw={0}>
             <AddressFields {...part} />
-          </Box>
+            <BillingFields {...part} />
+          </Stack>
         </Group>
         <ItemFields {...part} />
         <RequiredLegend />
@@ -207,28 +210,55 @@ const useEarlierOrder = (typed: string): OrderResponse | undefined => {
   return data?.data.find(({ customer }) => customer?.email?.toLowerCase() === email);
 };
 
-const recipientFields = addressFields.map((field) =>
-  field.name === 'name'
-    ? { ...field, label: 'Recipient', description: 'Leave it empty if this is the customer.', isRequired: false }
-    : field,
-);
-
-const AddressFields = ({ entry: { shippingAddress }, change, errorAt }: PartProps): ReactNode => (
+const AddressFields = (part: PartProps): ReactNode => (
   <Panel title="Address">
     <Text size="sm" c="dimmed" mb="xs">
       Leave the whole address empty if nothing is to be sent.
     </Text>
-    <Group gap="sm" align="flex-start">
-      <Fields
-        prefix="shippingAddress."
-        fields={recipientFields}
-        values={shippingAddress}
-        errorAt={errorAt}
-        onChange={(name, text) => change({ shippingAddress: { ...shippingAddress, [name]: text } })}
-      />
-    </Group>
+    <AddressInputs {...part} path="shippingAddress" nameLabel="Recipient" />
   </Panel>
 );
+
+const BillingFields = (part: PartProps): ReactNode => {
+  const isShown = part.entry.billingAddress !== null;
+  const toggle = (
+    <Button variant="default" size="compact-sm" onClick={() => part.change({ billingAddress: isShown ? null : emptyAddress })}>
+      {isShown ? 'Remove billing address' : 'Add billing address'}
+    </Button>
+  );
+  return (
+    <Panel title="Billing" aside={toggle}>
+      {isShown ? (
+        <AddressInputs {...part} path="billingAddress" nameLabel="Bill to" />
+      ) : (
+        <Text size="sm" c="dimmed">
+          No separate billing address.
+        </Text>
+      )}
+    </Panel>
+  );
+};
+
+interface AddressInputsProps extends PartProps {
+  readonly path: 'shippingAddress' | 'billingAddress';
+  readonly nameLabel: string;
+}
+
+const AddressInputs = ({ entry, change, errorAt, path, nameLabel }: AddressInputsProps): ReactNode => {
+  const address = entry[path] ?? emptyAddress;
+  const nameField = { name: 'name', label: nameLabel, description: 'Leave it empty if this is the customer.' } as const;
+  return (
+    <Group gap="sm" align="flex-start">
+      <Fields
+        prefix={`${path}.`}
+        fields={addressFields.map((field) => (field.name === 'name' ? nameField : field))}
+        values={address}
+        errorAt={errorAt}
+        onChange={(name, text) => change({ [path]: { ...address, [name]: text } })}
+      />
+    </Group>
+  );
+};
 
 const detailFields: readonly Field<'reference' | 'description'>[] = [
   { name: 'reference', label: 'Reference', description: 'Your own order number.' },
@@ -318,6 +348,11 @@ const ItemFields = ({ entry: { items, currency }, change, errorAt }: PartProps):
             >
               <Icon name="trash" />
             </ActionIcon>
+            <MetadataFields
+              rows={item.metadata}
+              errorAt={(path, label) => errorAt(`items.${index}.${path}`, label)}
+              onChange={(metadata) => changeItem(item.key, { metadata })}
+            />
           </Group>
         ))}
         {problem && (

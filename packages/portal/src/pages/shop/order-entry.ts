@@ -1,9 +1,11 @@
 // What an admin types to enter an order for a customer, and the request that it becomes.
-import type { OrderResponse } from '@ordermill/contracts';
+import type { OrderResponse, ShippingAddress } from '@ordermill/contracts';
 import type { OrderDraft } from '../../api/orders.js';
 import { oneLine } from '../../format/address.js';
+import type { DescribingField, Item } from '../../format/items.js';
 import { isZero } from '../../format/money.js';
 import { readAmount, readQuantity, totalOf, type Typed } from '../../format/typed-numbers.js';
+import { buildMetadata, checkKey, copyMetadata, type MetadataRow } from './metadata-entry.js';
 import { replacementLink } from './replacements.js';
 import { signedSum } from './sums.js';
 
@@ -24,9 +26,12 @@ export interface ItemEntry {
   readonly kind: ItemKind;
   readonly price: string;
   readonly quantity: string;
+  readonly metadata: readonly MetadataRow[];
 }
 
-export const emptyAddress = {
+export type AddressEntry = Readonly<Record<keyof ShippingAddress, string>>;
+
+export const emptyAddress: AddressEntry = {
   name: '',
   company: '',
   line1: '',
@@ -38,12 +43,12 @@ export const emptyAddress = {
   phone: '',
 };
 
-export type AddressEntry = Readonly<typeof emptyAddress>;
-
 export interface OrderEntry {
   /** Without an id, this is a new customer. */
-  readonly customer: Readonly<Record<'id' | 'name' | 'email', string>>;
+  readonly customer: Readonly<Record<keyof NonNullable<OrderDraft['customer']>, string>>;
   readonly shippingAddress: AddressEntry;
+  /** Null while the form does not show its fields. */
+  readonly billingAddress: AddressEntry | null;
   readonly items: readonly ItemEntry[];
   readonly currency: string;
   readonly reference: string;
@@ -53,11 +58,20 @@ export interface OrderEntry {
   readonly replaces?: string;
 }
 
-export const emptyItem = (key: number): ItemEntry => ({ key, name: '', sku: '', kind: 'goods', price: '', quantity: '1' });
+export const emptyItem = (key: number): ItemEntry => ({
+  key,
+  name: '',
+  sku: '',
+  kind: 'goods',
+  price: '',
+  quantity: '1',
+  metadata: [],
+});
 
 export const emptyEntry = (currency: string): OrderEntry => ({
   customer: { id: '', name: '', email: '' },
   shippingAddress: emptyAddress,
+  billingAddress: null,
   items: [emptyItem(0)],
   currency,
   reference: '',
@@ -65,16 +79,28 @@ export const emptyEntry = (currency: string): OrderEntry => ({
   paymentMode: 'manual',
 });
 
-/** The customer and the address of an earlier order. */
-export const copyRecipient = (order: OrderResponse): Pick<OrderEntry, 'customer' | 'shippingAddress'> => {
-  const { userId, customer, shippingAddress } = order;
-  const address = { ...emptyAddress };
-  for (const name of Object.keys(address) as (keyof AddressEntry)[]) address[name] = oneLine(shippingAddress?.[name]);
+/** The customer and the addresses of an earlier order. */
+export const copyRecipient = (order: OrderResponse): Pick<OrderEntry, 'customer' | 'shippingAddress' | 'billingAddress'> => {
+  const { userId, customer, shippingAddress, billingAddress } = order;
+  const name = oneLine(customer?.name ?? shippingAddress?.name ?? billingAddress?.name);
   return {
-    customer: { id: userId, name: oneLine(customer?.name) || address.name, email: customer?.email ?? '' },
-    shippingAddress: address,
+    customer: { id: userId, name, email: customer?.email ?? '' },
+    shippingAddress: shippingAddress ? copyAddress(shippingAddress) : emptyAddress,
+    billingAddress: billingAddress ? copyAddress(billingAddress) : null,
   };
 };
+
+const copyAddress = (address: ShippingAddress): AddressEntry => {
+  const copy = { ...emptyAddress };
+  for (const name of Object.keys(copy) as (keyof AddressEntry)[]) copy[name] = oneLine(address[name]);
+  return copy;
+};
+
+const copyItem = ({ name, sku, metadata }: Item): Pick<ItemEntry, DescribingField> => ({
+  name: oneLine(name),
+  sku: sku ?? '',
+  metadata: copyMetadata(metadata),
+});
 
 /** A free order with the pieces of one parcel, or without `parcelNumber` with all pieces that have left. */
 export const prefillReplacement = (order: OrderResponse, parcelNumber?: number): OrderEntry => {
@@ -82,17 +108,20 @@ export const prefillReplacement = (order: OrderResponse, parcelNumber?: number):
   const quantities = new Map<number, number>();
   for (const { line, quantity } of parcels.flatMap(({ lines }) => lines))
     quantities.set(line, (quantities.get(line) ?? 0) + quantity);
-  const items = order.items.flatMap(({ name, sku }, line) =>
-    quantities.has(line)
-      ? [{ ...emptyItem(line), name: oneLine(name), sku: sku ?? '', price: '0', quantity: String(quantities.get(line)) }]
-      : [],
+  const items = order.items.flatMap((item, line) =>
+    quantities.has(line) ? [{ ...emptyItem(line), ...copyItem(item), price: '0', quantity: String(quantities.get(line)) }] : [],
   );
   // An order that has only an amount names its goods in the description.
   const described = { ...emptyItem(0), name: oneLine(order.description), price: '0' };
+  // Each field is listed, so that a new field must be copied or left out on purpose. The order's own metadata is left out, because
+  // storefronts keep their ids there, and would take the replacement for the original.
   return {
-    ...emptyEntry(order.currency),
     ...copyRecipient(order),
     items: items.length > 0 ? items : [described],
+    currency: order.currency,
+    reference: '',
+    description: '',
+    paymentMode: 'manual',
     replaces: order.id,
   };
 };
@@ -125,19 +154,24 @@ export const entryTotal = ({ items, currency }: OrderEntry): string | null => {
 
 const isBlank = (text: string): boolean => text.trim() === '';
 
-const hasAddress = ({ shippingAddress }: OrderEntry): boolean => !Object.values(shippingAddress).every(isBlank);
+/** An empty address is left out, and an address without a name gets the customer's name. */
+const buildAddress = (address: AddressEntry | null, customerName: string): AddressEntry | null => {
+  if (!address || Object.values(address).every(isBlank)) return null;
+  return isBlank(address.name) ? { ...address, name: customerName } : address;
+};
 
 /** The errors to show, by the paths that the server uses too. The server checks lengths and the email. */
 export const checkEntry = (entry: OrderEntry): Readonly<Record<string, string>> => {
-  const { customer, shippingAddress, items, currency } = entry;
+  const { customer, items, currency } = entry;
   const problems: Record<string, string> = {};
   const requireText = (path: string, text: string): void => {
     if (isBlank(text)) problems[path] = 'Fill this in';
   };
   if (isBlank(customer.id)) requireText('customer.name', customer.name);
-  if (hasAddress(entry)) {
-    requireText('shippingAddress.name', shippingAddress.name + customer.name);
-    for (const name of ['line1', 'city', 'country'] as const) requireText(`shippingAddress.${name}`, shippingAddress[name]);
+  for (const path of ['shippingAddress', 'billingAddress'] as const) {
+    const address = buildAddress(entry[path], customer.name);
+    if (!address) continue;
+    for (const name of ['name', 'line1', 'city', 'country'] as const) requireText(`${path}.${name}`, address[name]);
   }
   for (const [index, item] of items.entries()) {
     requireText(`items.${index}.name`, item.name);
@@ -145,6 +179,10 @@ export const checkEntry = (entry: OrderEntry): Readonly<Record<string, string>> 
     if (price.problem !== undefined) problems[`items.${index}.price`] = price.problem;
     const quantity = readQuantity(item.quantity);
     if (quantity.problem !== undefined) problems[`items.${index}.quantity`] = quantity.problem;
+    for (const [position, row] of item.metadata.entries()) {
+      const problem = checkKey(row, item.metadata);
+      if (problem !== undefined) problems[`items.${index}.metadataKeys.${position}`] = problem;
+    }
   }
   if (entryTotal(entry)?.startsWith('-')) problems['items'] = 'The discounts are larger than the rest of the order';
   return problems;
@@ -158,23 +196,28 @@ const kindsInRequest = {
   shippingDiscount: 'shipping',
 } as const;
 
+// These types have no optional fields, so the compiler objects when the API gains a field that the form does not send.
+type EnteredOrder = Required<Omit<OrderDraft, 'amount' | 'voucherCode'>>;
+type EnteredItem = Required<NonNullable<OrderDraft['items']>[number]>;
+
 /** The request for an entry that has passed `checkEntry`. */
-export const buildDraft = (entry: OrderEntry, newCustomerId: string): OrderDraft => {
-  const { customer, shippingAddress, items, currency, reference, description, paymentMode, replaces } = entry;
-  const recipient = isBlank(shippingAddress.name) ? customer.name : shippingAddress.name;
+export const buildDraft = (entry: OrderEntry, newCustomerId: string): EnteredOrder => {
+  const { customer, shippingAddress, billingAddress, items, currency, reference, description, paymentMode, replaces } = entry;
   return {
     customer: { ...customer, id: customer.id.trim() || newCustomerId },
-    shippingAddress: hasAddress(entry) ? { ...shippingAddress, name: recipient } : null,
-    items: items.map((item) => ({
+    shippingAddress: buildAddress(shippingAddress, customer.name),
+    billingAddress: buildAddress(billingAddress, customer.name),
+    items: items.map((item): EnteredItem => ({
       name: item.name,
       sku: item.sku,
       kind: kindsInRequest[item.kind],
       price: (isDiscountKind(item.kind) ? '-' : '') + (readPrice(item, currency).value ?? item.price),
       quantity: readQuantity(item.quantity).value ?? 0,
+      metadata: buildMetadata(item.metadata),
     })),
     currency,
     description: description.trim(),
     paymentMode,
-    ...(replaces === undefined ? { reference: reference.trim() || null } : replacementLink(replaces)),
+    ...(replaces === undefined ? { reference: reference.trim() || null, metadata: null } : replacementLink(replaces)),
   };
 };

@@ -10,13 +10,13 @@ import { dateAndTime } from '../../format/dates.js';
 import { refundableOf, showMoney } from '../../format/money.js';
 import { providerLabel } from '../../format/payments.js';
 import { Notice } from '../ops/parts.js';
-import { DeliveryPanel, Facts } from '../order-details.js';
+import { BillingPanel, DeliveryPanel, Facts } from '../order-details.js';
 import { HistoryPanel } from '../order-history.js';
 import { OrderParts } from '../order-parts.js';
 import { MoneyPanel, PaymentPanel } from '../order-payment.js';
 import { CancelledNotice, ItemsPanel, LoadedOrder, type OrderProps, type OrderViewProps } from '../order-view.js';
 import { isOpen } from './action-choice.js';
-import { ChangeAddress } from './change-address.js';
+import { ChangeAddress, ChangeBillingAddress } from './change-address.js';
 import { CustomerPanel, VouchersPanel } from './customer-panels.js';
 import { DisputeCases, RecordOutcome } from './dispute-case.js';
 import { CorrectTracking, DeliverOrder, PackingNotice } from './fulfilment-actions.js';
@@ -70,7 +70,7 @@ const Order = (view: OrderViewProps): ReactNode => {
       )}
       <Group align="flex-start">
         <Stack flex="3 1 400px" miw={0}>
-          <ItemsPanel order={order} withMetadata />
+          <ItemsPanel order={order} />
           {order.items.length === 0 && details}
           <MoneyPanel order={order} payment={payment} />
           <OrderParts
@@ -108,6 +108,7 @@ const Order = (view: OrderViewProps): ReactNode => {
           <DeliveryPanel order={order} action={isOpen(order) && <ChangeAddress order={order} />} />
           <NotesPanel order={order} />
           <CustomerPanel order={order} />
+          <BillingPanel order={order} action={<ChangeBillingAddress order={order} />} />
           {order.items.length > 0 && details}
           <VouchersPanel order={order} />
           {isNarrow && history}

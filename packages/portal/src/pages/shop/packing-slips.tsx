@@ -5,6 +5,7 @@ import { type ReactNode, useImperativeHandle, useState } from 'react';
 import { createPortal, flushSync } from 'react-dom';
 import { useSession } from '../../api/session.js';
 import type { OpenerProps } from '../../components/dialog.js';
+import { ItemLabel } from '../../components/item-label.js';
 import { addressText, oneLine } from '../../format/address.js';
 import { dateOnly } from '../../format/dates.js';
 import { piecesLeft } from '../../format/pieces.js';
@@ -95,7 +96,9 @@ const Slip = ({ order }: { readonly order: OrderResponse }): ReactNode => {
             {pieces.map(({ line, quantity }) => (
               <tr key={line}>
                 <td>{quantity}</td>
-                <td>{order.items[line]?.name}</td>
+                <td>
+                  <ItemLabel item={order.items[line]} isOnSlip />
+                </td>
                 <td>{order.items[line]?.sku}</td>
               </tr>
             ))}

@@ -1,6 +1,7 @@
 import { Button, Group, Stack, Text, TextInput } from '@mantine/core';
 import type { LineQuantity } from '@ordermill/contracts';
 import { type ReactNode, useId, useState } from 'react';
+import { ItemLabel } from '../../components/item-label.js';
 import { readPieces } from '../../format/typed-numbers.js';
 import type { OrderProps } from '../order-view.js';
 
@@ -49,7 +50,7 @@ export const PiecesField = ({ order, label, pieces, takesFocus = true }: PiecesF
       </Group>
       {pieces.rows.map(({ line, most, text, problem }) => (
         <div key={line}>
-          <Group gap="sm" wrap="nowrap">
+          <Group gap="sm" wrap="nowrap" align="baseline">
             <TextInput
               id={`${id}-${line}`}
               w={80}
@@ -69,10 +70,7 @@ export const PiecesField = ({ order, label, pieces, takesFocus = true }: PiecesF
               <Text span c="dimmed">
                 of {most} ×
               </Text>{' '}
-              {order.items[line]?.name}{' '}
-              <Text span size="xs" c="dimmed">
-                {order.items[line]?.sku}
-              </Text>
+              <ItemLabel item={order.items[line]} />
             </label>
           </Group>
           {problem && (

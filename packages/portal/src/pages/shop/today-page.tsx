@@ -262,7 +262,7 @@ const Entries = ({ none, children }: { readonly none: string; readonly children:
   children.length === 0 ? (
     <None>{none}</None>
   ) : (
-    <Stack component="ul" gap="sm" fz="sm">
+    <Stack component="ul" gap="sm" fz="sm" style={{ overflowWrap: 'anywhere' }}>
       {children}
     </Stack>
   );
@@ -278,7 +278,7 @@ const Entry = ({ orderId, label, money, children }: EntryProps): ReactNode => (
   <li>
     <Group gap="xs" wrap="nowrap" align="flex-start">
       <OrderLink id={orderId} />
-      <Text inherit flex={1} miw={0} style={{ overflowWrap: 'anywhere' }}>
+      <Text inherit flex={1} miw={0}>
         {label}
       </Text>
       {money && <Money amount={money.amount} currency={money.currency} />}

@@ -1,11 +1,12 @@
-import { Group, Stack, Text } from '@mantine/core';
+import { Group, Stack } from '@mantine/core';
 import type { ReactNode } from 'react';
+import { ItemLabel } from '../../components/item-label.js';
 import { Panel } from '../../components/page.js';
 import { isInParcels, piecesLeft } from '../../format/pieces.js';
 import { Notice } from '../ops/parts.js';
 import { DeliveryPanel, Facts } from '../order-details.js';
 import { ParcelsPanel } from '../order-parts.js';
-import { CancelledNotice, ItemMetadata, LoadedOrder, type OrderProps } from '../order-view.js';
+import { CancelledNotice, LoadedOrder, type OrderProps } from '../order-view.js';
 import { isOpen } from './action-choice.js';
 import { CorrectTracking, DeliverOrder, PackingNotice } from './fulfilment-actions.js';
 import { OrderHeader } from './order-header.js';
@@ -63,11 +64,7 @@ const PiecesPanel = ({ order }: OrderProps): ReactNode => {
       <Stack component="ul" gap="xs" style={{ overflowWrap: 'anywhere' }}>
         {pieces.map(({ line, quantity }) => (
           <li key={line}>
-            <strong>{quantity} ×</strong> {order.items[line]?.name}{' '}
-            <Text span size="xs" c="dimmed">
-              {order.items[line]?.sku}
-            </Text>
-            <ItemMetadata item={order.items[line]} />
+            <strong>{quantity} ×</strong> <ItemLabel item={order.items[line]} />
           </li>
         ))}
       </Stack>

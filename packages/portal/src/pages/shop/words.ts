@@ -14,8 +14,8 @@ import {
 import { type Badge, orderName, sentence } from '../../format/words.js';
 import { hasOtherRefund, isNothingPaid } from './refund-suggestion.js';
 
-export const customerName = ({ customer, shippingAddress, userId }: OrderResponse): string =>
-  oneLine(customer?.name ?? shippingAddress?.name ?? customer?.email ?? userId);
+export const customerName = ({ customer, shippingAddress, billingAddress, userId }: OrderResponse): string =>
+  oneLine(customer?.name ?? shippingAddress?.name ?? billingAddress?.name ?? customer?.email ?? userId);
 
 /** The services that have not approved the order yet, such as `fraud and inventory`. Empty if there is none. */
 export const approverNames = ({ pendingApprovals = [] }: OrderResponse): string =>
