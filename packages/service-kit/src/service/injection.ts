@@ -20,39 +20,34 @@ export const construct = (
   decorators: Decorators,
   injector: Injector,
 ): unknown => {
-  const advice = adviseHostContainer(injector, type.name);
   const injected: Injection[] = [];
-  const resolve = (injection: Injection): unknown => {
-    injected.push(injection);
-    const id = unwrapId(injection);
-    if (!injection.isTagged && injector.has(id)) return injection.isList ? [injector.get(id)] : injector.get(id);
-    if (injection.isOptional) return injection.isList ? [] : undefined;
-    const remedy =
-      typeof id === 'function' && !injection.isTagged
-        ? `Bind ${id.name} in wire() to something that does not depend on ${injector.port}`
-        : 'Inject a class that wire() binds, without a name or tag';
-    throw new ExplainedError(`${type.name} cannot get ${describe(injection)}. ${remedy}, or ${advice}`);
-  };
-  const warnOfDefault = (injection: Injection): void => {
-    injector.warn(`${type.name} keeps its default instead of ${describe(injection)}. Remove the default, or ${advice}`);
-  };
+  const defaulted: Injection[] = [];
 
   const parameters = [...listed];
   for (const injection of decorators.parameters) {
-    if (injection.isParameterWithDefault) warnOfDefault(injection);
-    else parameters[Number(injection.member)] = resolve(injection);
+    if (injection.isParameterWithDefault) {
+      defaulted.push(injection);
+    } else {
+      parameters[Number(injection.member)] = resolve(injection, type.name, injector);
+      injected.push(injection);
+    }
   }
+
   const instance = Reflect.construct(type, parameters) as Record<PropertyKey, unknown>;
   for (const injection of decorators.properties) {
     const current = instance[injection.member];
     if (current === undefined) {
-      const dependency = resolve(injection);
+      const dependency = resolve(injection, type.name, injector);
       if (dependency !== undefined) instance[injection.member] = dependency;
+      injected.push(injection);
     } else if (!parameters.includes(current)) {
-      warnOfDefault(injection);
+      defaulted.push(injection);
     }
   }
 
+  const advice = adviseHostContainer(injector.port, type.name);
+  for (const injection of defaulted)
+    injector.warn(`${type.name} keeps its default instead of ${describe(injection)}. Remove the default, or ${advice}`);
   if (decorators.hasPostConstruct) {
     const message = `The service does not call the @postConstruct method of ${type.name}. To have it called, ${advice}`;
     // A class that needs no injection also ran in earlier releases, so its program may call the method itself.
@@ -62,26 +57,40 @@ export const construct = (
   return instance;
 };
 
-/** Reports an instance whose properties nobody has injected. The instance may be shared with the host, so it is never changed. */
-export const checkInjected = (instance: unknown, injector: Injector): void => {
-  const type = classOf(instance);
-  if (!type) return;
-  const members = instance as Record<PropertyKey, unknown>;
-  for (const injection of readDecorators(type).properties) {
-    if (injection.isOptional || members[injection.member] !== undefined) continue;
-    const advice = `Bind its class with provide(${injector.port}, ${type.name}), or ${adviseHostContainer(injector, type.name)}`;
-    const message = `The instance of ${type.name} lacks ${describe(injection)}. ${advice}`;
-    if (Object.hasOwn(members, injection.member)) throw new ExplainedError(message);
-    // A setter cannot be read. Without a field or setter, the instance may be a test's stub, which needs no dependencies.
-    if (!(injection.member in members)) injector.warn(message);
-  }
+const resolve = (injection: Injection, className: string, injector: Injector): unknown => {
+  const { isList, isOptional, isTagged } = injection;
+  const id = unwrapId(injection);
+  if (!isTagged && injector.has(id)) return isList ? [injector.get(id)] : injector.get(id);
+  if (isOptional) return isList ? [] : undefined;
+  const remedy =
+    typeof id === 'function' && !isTagged
+      ? `Bind ${id.name} in wire() to something that does not depend on ${injector.port}`
+      : 'Inject a class that wire() binds, without a name or tag';
+  const advice = adviseHostContainer(injector.port, className);
+  throw new ExplainedError(`${className} cannot get ${describe(injection)}. ${remedy}, or ${advice}`);
 };
 
-/** Reads no property of the instance, which may be a strict mock. */
-export const classOf = (instance: unknown): { readonly name: string } | undefined =>
-  typeof instance === 'object' && instance !== null ? Reflect.getPrototypeOf(instance)?.constructor : undefined;
+/**
+ * Returns a warning for each `@inject` property that a ready-made instance lacks. These are not errors, because the host may have injected
+ * `undefined`, or may set the property to a use case after the start.
+ */
+export const describeMissingProperties = (port: string, instance: unknown): string[] => {
+  if (typeof instance !== 'object' || instance === null) return [];
+  // Reading `instance.constructor` would fail for a strict mock.
+  const type = Reflect.getPrototypeOf(instance)?.constructor;
+  if (!type) return [];
+  const isMissing = ({ member, isOptional }: Injection): boolean => {
+    const isAccessor = member in instance && !Object.hasOwn(instance, member);
+    return !isOptional && !isAccessor && Reflect.get(instance, member) === undefined;
+  };
+  const missing = readDecorators(type).properties.filter(isMissing);
+  return missing.map((injection) => {
+    const advice = `Bind its class with provide(${port}, ${type.name}), or ${adviseHostContainer(port, type.name)}`;
+    return `The instance of ${type.name} lacks ${describe(injection)}. ${advice}`;
+  });
+};
 
-const adviseHostContainer = ({ port }: Injector, className: string): string =>
+const adviseHostContainer = (port: string, className: string): string =>
   `let your own container create the instance: value(${port}, container.get(${className}))`;
 
 const describe = (injection: Injection): string => {

@@ -3,7 +3,7 @@ import { ExplainedError } from '@ordermill/http-kit';
 import { Clock, IdGenerator, Warnings } from '@ordermill/kernel';
 import { Container, type ServiceIdentifier } from 'inversify';
 import { readDecorators, unwrapId } from './decorators.js';
-import { checkInjected, classOf, construct, type Injector } from './injection.js';
+import { construct, describeMissingProperties, type Injector } from './injection.js';
 
 /** Stands for an instance: its class, or the abstract class of a port. */
 export type Token<Instance> = abstract new (...parameters: never[]) => Instance;
@@ -46,6 +46,8 @@ interface Binding {
   readonly injects: readonly unknown[];
   /** Whether `create` may find a mistake, and must therefore run at the start. */
   readonly isEager: boolean;
+  /** Logged at the start, unless a later binding replaces this one. */
+  readonly warnings?: readonly string[];
   readonly create: (injector: Injector, parameters: readonly unknown[]) => unknown;
 }
 
@@ -82,7 +84,7 @@ const idOf = <Instance>(token: Token<Instance>): ServiceIdentifier<Instance> => 
 
 const buildContainer = (bindings: Bindings, guard: Guard): Container => {
   const container = new Container({ defaultScope: 'Singleton' });
-  const warnings: string[] = [];
+  const warnings = [...bindings.values()].flatMap((binding) => binding.warnings ?? []);
   for (const [token, { create, needs }] of bindings) {
     const injector: Injector = {
       port: token.name,
@@ -104,6 +106,7 @@ const buildContainer = (bindings: Bindings, guard: Guard): Container => {
 /** Returns `token` and everything that it needs or injects, directly or indirectly. */
 const collectDependencies = (bindings: ReadonlyMap<unknown, Binding>, token: unknown): ReadonlySet<unknown> => {
   const found = new Set([token]);
+  // The loop also visits what it adds to the set.
   for (const each of found) {
     const { needs = [], injects = [] } = bindings.get(each) ?? {};
     for (const dependency of [...needs, ...injects]) found.add(dependency);
@@ -131,12 +134,8 @@ const collectBindings = (wire: (wiring: Wiring) => void, clock: Clock) => {
     provide: (port, adapter, ...tokens) => bindClass(port, adapter, tokens),
     value: (token, instance) => {
       checkTokens('value()', [token]);
-      const isEager = readDecorators(classOf(instance)).properties.length > 0;
-      const create: Binding['create'] = (injector) => {
-        checkInjected(instance, injector);
-        return instance;
-      };
-      bind(token, { name: token.name, needs: [], injects: [], isEager, create });
+      const warnings = describeMissingProperties(token.name, instance);
+      bind(token, { name: token.name, needs: [], injects: [], isEager: false, warnings, create: () => instance });
     },
   };
   wiring.value(Clock, clock);

@@ -139,14 +139,22 @@ describe("Inversify's decorators", () => {
     expect(start(({ provide }) => provide(Port, adapter, Stock)).warnings.join()).to.contain('@postConstruct');
   });
 
-  it("stop the start for an instance without its dependency, but not for the host's instance or a stub", () => {
+  it("only warn of an instance without its dependency, and not of the host's instance", () => {
     const Adapter = withProperty(inject('stock'));
     decorate(unmanaged(), Adapter, 0);
     const host = new Container({ autobind: true });
     host.bind('stock').toConstantValue(stock);
-    expect(() => start(({ value }) => value(Port, new Adapter()))).to.throw(advice);
+    expect(start(({ value }) => value(Port, new Adapter())).warnings.join()).to.contain(advice);
     expect(start(({ value }) => value(Port, host.get(Adapter))).warnings).to.deep.equal([]);
     expect(start(({ value }) => value(Port, Object.create(Adapter.prototype) as Port)).warnings).to.have.length(1);
+  });
+
+  it("accept the host's instance if the host injected an unset setting", () => {
+    const Adapter = withProperty(inject('setting'));
+    decorate(unmanaged(), Adapter, 0);
+    const host = new Container({ autobind: true });
+    host.bind('setting').toConstantValue(undefined);
+    expect(start(({ value }) => value(Port, host.get(Adapter))).get(Port)).to.be.instanceOf(Adapter);
   });
 
   for (const [key, member] of Object.entries({ 'inversify:tagged_props': 'dependency', 'inversify:tagged': '0' })) {
