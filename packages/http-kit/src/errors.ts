@@ -49,8 +49,8 @@ export const domainErrors = async (ctx: ParameterizedContext<unknown, unknown>, 
   }
 };
 
-/** These describe the body that the route meant to send. Other headers stay, such as those for CORS. */
-const bodyHeaders = ['Content-Disposition', 'Content-Encoding', 'ETag', 'Last-Modified'];
+/** With these, a client would save the problem as a file or fail to decode it. Other headers stay, such as those for CORS. */
+const bodyHeaders = ['Content-Disposition', 'Content-Encoding'];
 
 const respondWithProblem = (ctx: ParameterizedContext<unknown, unknown>, error: unknown): void => {
   if (ctx.res.writableEnded) return; // the connection may already have the next request

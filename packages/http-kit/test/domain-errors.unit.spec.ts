@@ -60,6 +60,14 @@ describe('domainErrors', () => {
     expect(response.headers.get('content-disposition')).to.equal(null);
   });
 
+  it('keeps the ETag with which a route names the current version', async () => {
+    const { response } = await callHost((ctx) => {
+      ctx.set('ETag', '"2"');
+      throw conflict;
+    });
+    expect(response.headers.get('etag')).to.equal('"2"');
+  });
+
   it('aborts a response that has begun, and tells the host why', async () => {
     const { response, emitted } = await callHost((ctx) => {
       ctx.flushHeaders();
