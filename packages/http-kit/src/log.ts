@@ -38,6 +38,7 @@ export const explainFailure = (error: unknown): string => {
 const innermostMessage = (error: unknown): string => {
   if (!isError(error)) return String(error);
   // A host with several addresses fails with an AggregateError that has no message.
-  if (error.name === 'AggregateError') return (error as AggregateError).errors.map(innermostMessage).join(', ');
+  const { name, errors } = error as Partial<AggregateError>;
+  if (name === 'AggregateError' && Array.isArray(errors)) return errors.map(innermostMessage).join(', ');
   return isError(error.cause) ? innermostMessage(error.cause) : error.message;
 };

@@ -1,8 +1,20 @@
 import { fileURLToPath } from 'node:url';
 import { startProgram } from '@ordermill/testbed';
 import { expect } from 'chai';
+import { explainFailure } from '../src/index.js';
 
 const program = fileURLToPath(new URL('support/logging-program.js', import.meta.url));
+
+describe('explainFailure', () => {
+  it('names the failure of each address', () => {
+    const cause = new AggregateError([new Error('refused'), new Error('unreachable')]);
+    expect(explainFailure(new TypeError('fetch failed', { cause }))).to.equal('refused, unreachable');
+  });
+
+  it("accepts a library's own AggregateError, which has no list of errors", () => {
+    expect(explainFailure(Object.assign(new Error('all failed'), { name: 'AggregateError' }))).to.equal('all failed');
+  });
+});
 
 describe('The log', () => {
   it('contains JSON lines, with the code and cause of an error but none of its other fields', async () => {

@@ -1,4 +1,4 @@
-import { inspect, types } from 'node:util';
+import { inspect } from 'node:util';
 import { type DynamicModule, type FactoryProvider, Logger, type ModuleMetadata } from '@nestjs/common';
 import { ModulesContainer } from '@nestjs/core';
 import { createEventing, Eventing, type EventingOptions, InvalidValue, type Middleware, type Schemas } from '@ordermill/eventing';
@@ -77,7 +77,7 @@ const createService = (all: Options | undefined): Eventing<unknown> => {
 };
 
 /** `inspect` includes the cause, which has the stack of the handler. */
-const logError = (error: unknown): void => logger.error(types.isNativeError(error) ? error.message : error, inspect(error));
+const logError = (error: unknown): void => logger.error((error as Partial<Error> | undefined)?.message ?? error, inspect(error));
 
 /** Registers handlers on a second service that never starts, so that they are still validated and sagas can still be read. */
 const withoutConsumers = (eventing: Eventing<unknown>, options: EventingOptions<unknown, undefined>): Eventing<unknown> => {

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { CloudEvent } from '@ordermill/eventing';
-import { isError } from '@ordermill/kernel';
+import { explainFailure } from '@ordermill/service-kit';
 import { Webhook } from 'standardwebhooks';
 
 /** The server at WEBHOOK_URL. Errors leave out the URL, because it may contain a secret. */
@@ -35,7 +35,7 @@ export class Receiver {
       await response.body?.cancel();
       return response.status;
     } catch (cause) {
-      throw new Error(`WEBHOOK_URL did not answer: ${reasonOf(cause)}`, { cause });
+      throw new Error(`WEBHOOK_URL did not answer: ${explainFailure(cause)}`, { cause });
     }
   }
 }
@@ -47,10 +47,3 @@ const messageIdOf = ({ id, source }: CloudEvent): string =>
     : createHash('sha256')
         .update(JSON.stringify([source, id]))
         .digest('hex');
-
-/** `fetch` says only "fetch failed". The reason is its cause, or one for each address of the host. */
-const reasonOf = (error: unknown): string => {
-  if (!isError(error)) return String(error);
-  if (error.name === 'AggregateError') return (error as AggregateError).errors.map(reasonOf).join(', ');
-  return error.cause === undefined ? error.message : reasonOf(error.cause);
-};

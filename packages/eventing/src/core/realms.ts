@@ -10,6 +10,6 @@ export const isError = (value: unknown): value is Error => {
 
 export const isPromise = (value: unknown): value is Promise<unknown> => value instanceof Promise || types.isPromise(value);
 
-export const isDate = (value: unknown): value is Date => types.isDate(value);
+export const isDate = (value: unknown): value is Date => value instanceof Date || types.isDate(value);
 
 export const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;

@@ -1,4 +1,5 @@
 import { deepStrictEqual } from 'node:assert/strict';
+import { isDeepStrictEqual } from 'node:util';
 import type { DomainEvent } from '../core/event.js';
 import { isDate, isObject } from '../core/realms.js';
 
@@ -16,7 +17,10 @@ export const given = <State, Command, Event>(
   when: (command: Command) => {
     const decided = (): readonly Event[] => decide(command, history.reduce(evolve, initial));
     return {
-      then: (...expected: readonly Event[]): void => deepStrictEqual(copyToThisRealm(decided()), copyToThisRealm(expected)),
+      then: (...expected: readonly Event[]): void => {
+        const events = [...decided()];
+        if (!isDeepStrictEqual(events, expected)) deepStrictEqual(copyToThisRealm(events), copyToThisRealm(expected));
+      },
       thenThrows: (check: (error: unknown) => void): void => {
         let thrown: unknown;
         try {

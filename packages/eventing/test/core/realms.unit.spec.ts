@@ -15,6 +15,13 @@ describe('Values of another realm, as under Jest', () => {
     expect(isPromise(inOtherRealm('Promise.resolve()'))).to.equal(true);
   });
 
+  it('need no copy if they are equal already', () => {
+    const event: unknown = Object.create(Object.create(null) as object);
+    given([], { decide: () => [event], evolve: () => 0, initial: 0 })
+      .when('add')
+      .then(event);
+  });
+
   it('are compared by their content in a test of a decision', () => {
     const event = inOtherRealm('({ items: [{ at: new Date(1) }] })');
     const decision = given([], { decide: () => [event], evolve: () => 0, initial: 0 }).when('add');

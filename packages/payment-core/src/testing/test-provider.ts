@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
-import { inspect } from 'node:util';
+import { inspect, isDeepStrictEqual } from 'node:util';
 import { orderNumberOf } from '@ordermill/contracts';
 import { DomainError, formatMoney, parseMoney } from '@ordermill/kernel';
 import { CheckedGateway } from '../adapters/gateways/checks/checked-gateway.js';
@@ -176,13 +176,15 @@ export interface PaidOrder extends Capture {
   readonly orderId: string;
 }
 
-/** Compares copies, because under Jest the arrays and objects from `fetch` have the prototypes of another realm. */
-export const expectEqual = (actual: unknown, expected: unknown, what: string): void =>
+export const expectEqual = (actual: unknown, expected: unknown, what: string): void => {
+  if (isDeepStrictEqual(actual, expected)) return;
+  // Copies may still be equal, because under Jest the arrays and objects from `fetch` have the prototypes of another realm.
   assert.deepEqual(
     structuredClone(actual),
     structuredClone(expected),
     `${what} must be ${inspect(expected)}, not ${inspect(actual)}.`,
   );
+};
 
 export const expectStatus = <Answer extends { readonly status: string }, Status extends Answer['status']>(
   answer: Answer,
