@@ -15,6 +15,7 @@ export const voucherResponse = z.object({
     .literal(true)
     .exactOptional()
     .meta({ description: 'The shop gave the voucher to the customer. Absent if an order earned it.' }),
+  userId: userId.exactOptional().meta({ description: 'The customer. Only for an admin who reads the voucher by its code.' }),
   amount: decimal.meta({ examples: ['5.00'] }),
   currency,
   status: voucherStatus,
@@ -109,10 +110,12 @@ export const voucherOperations = {
     path: '/api/vouchers/{code}',
     tag: 'Vouchers',
     summary: 'Get a voucher',
-    description: 'The storefront can read any voucher.',
+    description: 'The storefront and admins can read any voucher.',
     access: 'user',
     params: z.object({ code: voucherCodeParam }),
-    query: z.object({ userId: userId.optional().meta({ description: 'For the storefront: only a voucher of this customer.' }) }),
+    query: z.object({
+      userId: userId.optional().meta({ description: 'For the storefront and admins: only a voucher of this customer.' }),
+    }),
     responses: { 200: { description: 'The voucher.', body: voucherResponse } },
     problems: ['voucher_not_found'],
     examples: {

@@ -37,6 +37,8 @@ export const openReturnsQuery = shopOrdersQuery({ returns: 'open', sort: 'oldest
 
 export const customerVouchersQuery = (userId: string) => read<Page<VoucherResponse>>('/api/vouchers', { userId });
 
+export const voucherQuery = (code: string) => queryOf<VoucherResponse>([...vouchersKey, 'code', code], `/api/vouchers/${code}`);
+
 const useVoucherAction = <Body>(path: string) => {
   const client = useQueryClient();
   const [action] = useState(() => new IdempotentAction());

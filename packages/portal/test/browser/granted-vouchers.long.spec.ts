@@ -31,4 +31,30 @@ describe('A voucher from the shop', () => {
     await vouchers.getByRole('listitem').first().getByText('Revoked').waitFor();
     expect(customer.complaints).toEqual([]);
   });
+
+  it('is found by its code, with its customer and the order that uses it', async () => {
+    const { page, url } = seen;
+    const dan = customerOf(url, 'token-of-dan');
+    const first = await dan.place({ amount: '50.00', description: 'test' });
+    await signIn(page, 'admin', `/shop/orders/${first.id}`);
+    await press(page, 'Give voucher…');
+    await page.getByLabel('Value in EUR').fill('3');
+    const granting = page.waitForResponse((response) => response.url().endsWith('/api/vouchers') && response.status() === 201);
+    await confirm(page, 'Give voucher');
+    const { code } = (await (await granting).json()) as { code: string };
+    const { id } = await dan.place({ amount: '20.00', description: 'test', voucherCode: code });
+    const number = `#${id.slice(-8).toUpperCase()}`;
+    await expect(panel(page, 'Customer’s vouchers').getByRole('link', { name: number })).toBeVisible();
+
+    await page.getByRole('link', { name: 'Back to Orders' }).click();
+    await page.getByRole('searchbox').fill(`“${code.toLowerCase().replace('-', ' ').replace('-', '')}”`);
+    await page.keyboard.press('Enter');
+    const voucher = panel(page, 'Voucher');
+    await expect(voucher).toContainText(`used for ${number}`);
+    await expect(page.getByRole('table').getByRole('link')).toHaveText([number]);
+    await judgeBothLooks(page, 'voucher-found');
+    await voucher.getByRole('link', { name: 'All their orders' }).click();
+    await expect(page.getByRole('searchbox')).toHaveValue(first.userId);
+    await expect(voucher).toBeHidden();
+  });
 });

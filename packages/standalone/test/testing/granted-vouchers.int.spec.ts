@@ -71,6 +71,18 @@ describe('A granted voucher', () => {
     expect(await issue()).to.deep.equal(voucher);
   });
 
+  it('can be read by an admin, who cannot spend it, but not by other users', async () => {
+    const { code } = await issue();
+    await shop.fetch('/api/orders', { ...admin, json: { amount: '30.00', voucherCode: code } });
+    await shop.idle();
+    expect(shop.events('voucher.rejected').at(-1)?.data).to.include({ reason: 'not_yours' });
+    const path = `/api/vouchers/${code}`;
+    expect(await (await shop.fetch(path, admin)).json()).to.include({ code, userId: input.userId, status: 'issued' });
+    expect((await shop.fetch(`${path}?userId=bob`, admin)).status).to.equal(404);
+    for (const roles of [[], ['warehouse']])
+      expect((await shop.fetch(`${path}?userId=${input.userId}`, { user: 'bob', roles })).status).to.be.oneOf([403, 404]);
+  });
+
   it('is usable at once, comes back from a cancelled order, and expires', async () => {
     const { code } = await issue();
     const orderId = await place({ voucherCode: code });

@@ -1,5 +1,4 @@
 import { Anchor, Group, Stack, Text } from '@mantine/core';
-import type { VoucherResponse } from '@ordermill/contracts';
 import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import { Link } from 'react-router';
@@ -7,16 +6,14 @@ import { useChangeCustomer } from '../../api/fulfilment.js';
 import { withQuery } from '../../api/request.js';
 import { customerVouchersQuery } from '../../api/shop.js';
 import { Panel } from '../../components/page.js';
-import { Money, StatusBadge } from '../../components/values.js';
-import { dateOnly } from '../../format/dates.js';
-import { orderName, voucherBadge } from '../../format/words.js';
+import { orderName } from '../../format/words.js';
 import { Loaded } from '../ops/parts.js';
 import { Facts } from '../order-details.js';
 import type { OrderProps } from '../order-view.js';
 import { FormDialog, useAsOpened } from './form-dialog.js';
-import { OrderLink } from './order-link.js';
 import { otherMetadata } from './replacements.js';
-import { GrantVoucher, RevokeVoucher } from './voucher-actions.js';
+import { GrantVoucher } from './voucher-actions.js';
+import { VoucherItem } from './voucher-item.js';
 
 export const CustomerPanel = ({ order }: OrderProps): ReactNode => (
   <Panel
@@ -68,7 +65,7 @@ export const VouchersPanel = ({ order }: OrderProps): ReactNode => (
           {data.length > 0 && (
             <Stack component="ul" gap="sm">
               {data.map((voucher) => (
-                <Voucher key={voucher.code} voucher={voucher} />
+                <VoucherItem key={voucher.code} voucher={voucher} />
               ))}
             </Stack>
           )}
@@ -82,29 +79,3 @@ export const VouchersPanel = ({ order }: OrderProps): ReactNode => (
     </Loaded>
   </Panel>
 );
-
-const Voucher = ({ voucher }: { readonly voucher: VoucherResponse }): ReactNode => {
-  const { code, amount, currency, status, expiresAt, orderId, isGranted, usedBy } = voucher;
-  return (
-    <li>
-      <Group justify="space-between" gap={4}>
-        <Text component="code" ff="monospace">
-          {code}
-        </Text>
-        <StatusBadge badge={voucherBadge(voucher)} />
-      </Group>
-      <Group justify="space-between" gap={4} mt={4}>
-        <Text size="sm" c="dimmed">
-          <Money amount={amount} currency={currency} /> from {isGranted ? 'the shop' : <OrderLink id={orderId} />}
-          {usedBy && (
-            <>
-              , used for <OrderLink id={usedBy} />
-            </>
-          )}
-          {status === 'issued' && `, until ${dateOnly(expiresAt)}`}
-        </Text>
-        {isGranted && <RevokeVoucher voucher={voucher} />}
-      </Group>
-    </li>
-  );
-};

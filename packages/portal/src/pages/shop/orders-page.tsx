@@ -16,6 +16,7 @@ import { openPaymentFilters, paymentStatuses } from '../../format/payments.js';
 import { type Badge, choicesOf, orderBadge, orderStatuses, orderTitle } from '../../format/words.js';
 import { Loaded, SearchField } from '../ops/parts.js';
 import { DemoHint } from './demo-hint.js';
+import { FoundVoucher } from './found-voucher.js';
 import { OrderLink } from './order-link.js';
 import { ExportButtons, PeriodFields } from './period.js';
 import { searchTextOf } from './slip-code.js';
@@ -70,6 +71,7 @@ export const OrdersPage = (): ReactNode => {
         }
       />
       <Filters />
+      <FoundVoucher search={filter.search} />
       <Loaded query={orders} what="orders">
         {({ data, nextCursor }) => (
           <div>
@@ -155,7 +157,7 @@ const NoOrders = ({ isFiltered, hasMore }: { readonly isFiltered: boolean; reado
     <Message icon="search" title={hasMore ? 'No order on this page' : 'No order matches'}>
       {hasMore
         ? 'Older orders may match.'
-        : 'Type the start of a name, or a whole number, reference, email, phone number, postal code, SKU, tracking number or payment id.'}
+        : 'Type the start of a name, or a whole number, reference, email, phone number, postal code, SKU, voucher code, tracking number or payment id.'}
     </Message>
   ) : (
     <Message icon="orders" title="The shop has no orders yet">
@@ -209,7 +211,7 @@ const WideRow = ({ order, payment }: RowProps): ReactNode => (
       <Text size="sm" truncate title={customerName(order)}>
         {customerName(order)}
       </Text>
-      {order.shippingAddress?.company && <Small>{order.shippingAddress.company}</Small>}
+      <Small>{order.shippingAddress?.company ?? order.billingAddress?.company}</Small>
       {order.customer?.email !== customerName(order) && <Small>{order.customer?.email}</Small>}
     </Table.Td>
     <Table.Td c="dimmed" style={{ whiteSpace: 'nowrap' }}>

@@ -1,5 +1,5 @@
 import { type GrantedVoucherResponse, voucherOperations, type VoucherResponse } from '@ordermill/contracts';
-import { hasRole, mount, requireAnyRole, type Resolve } from '@ordermill/service-kit';
+import { hasRole, isAdmin, mount, requireAnyRole, type Resolve } from '@ordermill/service-kit';
 import { ManageVouchers } from '../../application/manage-vouchers.js';
 import { VoucherUses } from '../../application/ports/repositories.js';
 import { ReadVouchers } from '../../application/read-vouchers.js';
@@ -24,9 +24,10 @@ export const voucherRoutes = (get: Resolve) => {
       return { data: await toResponses(data), nextCursor };
     },
     getVoucher: async ({ params, query, user, ctx }) => {
-      const userId = hasRole(ctx, 'storefront') ? query.userId : user.userId;
+      const userId = hasRole(ctx, 'storefront', 'admin') ? query.userId : user.userId;
       const voucher = await readVouchers.find({ code: params.code, ...(userId !== undefined && { userId }) });
-      return (await toResponses([voucher]))[0];
+      const [response] = await toResponses([voucher]);
+      return isAdmin(ctx) ? { ...response, userId: voucher.userId } : response;
     },
     grantVoucher: async ({ body, user }) => toGrantedResponse(await manageVouchers.grant(body, user.userId)),
     revokeVoucher: async ({ params, user }) => toGrantedResponse(await manageVouchers.revoke(params.code, user.userId)),

@@ -1,0 +1,34 @@
+import { Group, Text } from '@mantine/core';
+import type { VoucherResponse } from '@ordermill/contracts';
+import type { ReactNode } from 'react';
+import { Money, StatusBadge } from '../../components/values.js';
+import { dateOnly } from '../../format/dates.js';
+import { voucherBadge } from '../../format/words.js';
+import { OrderLink } from './order-link.js';
+import { RevokeVoucher } from './voucher-actions.js';
+
+export const VoucherItem = ({ voucher }: { readonly voucher: VoucherResponse }): ReactNode => {
+  const { code, amount, currency, status, expiresAt, orderId, isGranted, usedBy } = voucher;
+  return (
+    <li>
+      <Group justify="space-between" gap={4}>
+        <Text component="code" ff="monospace">
+          {code}
+        </Text>
+        <StatusBadge badge={voucherBadge(voucher)} />
+      </Group>
+      <Group justify="space-between" gap={4} mt={4}>
+        <Text size="sm" c="dimmed">
+          <Money amount={amount} currency={currency} /> from {isGranted ? 'the shop' : <OrderLink id={orderId} />}
+          {usedBy && (
+            <>
+              , used for <OrderLink id={usedBy} />
+            </>
+          )}
+          {status === 'issued' && `, until ${dateOnly(expiresAt)}`}
+        </Text>
+        {isGranted && <RevokeVoucher voucher={voucher} />}
+      </Group>
+    </li>
+  );
+};
