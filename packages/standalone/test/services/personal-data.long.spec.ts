@@ -207,6 +207,7 @@ describe('Personal data', () => {
         description: '',
         customer: null,
         shippingAddress: null,
+        billingAddress: null,
         items: order.items.map((item) => ({ ...item, name: '' })),
       })),
       payments: payments.map((payment) => ({ ...payment, attempts: payment.attempts.length })),
