@@ -23,7 +23,7 @@ import { eraseIn } from './erasure-sql.js';
 const views = {
   order: orderData,
   payment: { ...paymentData, response: paymentResponse },
-  voucher: { ...voucherData, response: voucherResponse },
+  voucher: { ...voucherData, response: voucherResponse.omit({ userId: true }) },
 } as const;
 
 type ViewOwner = keyof typeof views;
