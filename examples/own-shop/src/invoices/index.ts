@@ -33,6 +33,9 @@ export const invoices = defineTypeOrmService({
         const items = ordered.map((item) => ({ ...item, taxRate: findTaxRate(item.sku) }));
         await tx.insert(Invoice, { orderId, userId, currency, items, address: billingAddress ?? shippingAddress ?? null });
       })
+      .on('order.customer-changed', async ({ subject: orderId, data: { billingAddress } }, tx) => {
+        if (billingAddress !== undefined) await tx.update(Invoice, { orderId, number: IsNull() }, { address: billingAddress });
+      })
       .on('order.confirmed', async ({ subject, data }, tx) => {
         if (data.sendable) await issue(tx, subject, clock.now());
       })

@@ -65,6 +65,18 @@ describe('The invoice service', () => {
     expect(await readInvoice(orderId)).to.equal(invoice);
   });
 
+  it('follows corrections of the billing address until the invoice is issued', async () => {
+    const orderId = randomUUID();
+    const order = { userId: 'ada', amount: '20.00', currency: 'EUR' };
+    const address = { name: 'Ada', line1: '1 Mill Lane', line2: null, region: null, postalCode: null, country: 'DE' };
+    await shop.given('order.created', orderId, { ...order, description: '', paymentMode: 'auto', discount: '0.00', items: [] });
+    await shop.given('order.customer-changed', orderId, { ...order, billingAddress: { ...address, city: 'Kiel' } });
+    await shop.given('order.customer-changed', orderId, { ...order, customer: { id: 'ada', name: 'Ada', email: null } });
+    await shop.given('order.confirmed', orderId, { ...order, sendable: true });
+    await shop.given('order.customer-changed', orderId, { ...order, billingAddress: { ...address, city: 'Ulm' } });
+    expect(await readInvoice(orderId)).to.contain('Kiel');
+  });
+
   it('shows an invoice to an accountant, but not to another customer', async () => {
     const { id } = await shop.get(orderModule, PlaceOrder).execute({ userId: 'ada', amount: '20.00' });
     await shop.idle();
