@@ -84,7 +84,7 @@ export class ManageOrder {
     const { request, body } = parseRequest(backOfficeOperations.changeOrderAddress, input);
     const shippingAddress = givenAddress(body);
     const order = await readOrder(this.orders, request.orderId);
-    // An order that can no longer be changed has nothing to ship, and the domain refuses it with a better reason.
+    // If nothing is left to send, the policy is not asked, so that the caller gets `order_not_changeable`.
     if (awaitsSending(order)) await this.boundPolicy.checkAddress(shippingAddress, toOrderToShip({ ...order, shippingAddress }));
     return this.change(request, { type: 'change-address', shippingAddress });
   }

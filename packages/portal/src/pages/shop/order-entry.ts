@@ -114,7 +114,7 @@ export const prefillReplacement = (order: OrderResponse, parcelNumber?: number):
   // An order that has only an amount names its goods in the description.
   const described = { ...emptyItem(0), name: oneLine(order.description), price: '0' };
   // Each field is listed, so that a new field must be copied or left out on purpose. The order's own metadata is left out, because
-  // storefronts keep their ids there, and would take the replacement for the original.
+  // storefronts keep their ids there, and would mistake the replacement for the original.
   return {
     ...copyRecipient(order),
     items: items.length > 0 ? items : [described],

@@ -28,8 +28,10 @@ const isId = new RegExp(`^${uuidPattern}$`);
  * follow erasures. Any replica works off the changes: in the background, and before a list reads the keys.
  *
  * `turn` is an optimistic lock: a replica writes its keys only if `turn` has not changed since it read the orders.
- * A write of all kinds of keys advances both `turn` and `complete_turn_v2`. If the two differ, any order may lack keys, so the keys of all
- * orders are rewritten in the background. Lists do not wait for that rewrite. `complete_turn` advances too, or 0.5.0 would start its own.
+ *
+ * Earlier releases write fewer kinds of keys, and advance `turn` without `complete_turn_v2`. If the two differ, any order may lack keys, so
+ * the keys of all orders are rewritten in the background. Lists do not wait for that rewrite. 0.5.0 watches `complete_turn` in the same way,
+ * so each write advances that column too.
  */
 export class OrderKeys implements Background {
   private readonly stopping = new AbortController();
