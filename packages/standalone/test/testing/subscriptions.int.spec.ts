@@ -3,7 +3,8 @@ import { readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { defineEvent } from '@ordermill/contracts';
-import type { orderModule } from '@ordermill/order-core';
+import { DomainError } from '@ordermill/kernel';
+import { type orderModule, OrderPolicy, type OrderToCheck } from '@ordermill/order-core';
 import {
   type PageState,
   PaymentGateway,
@@ -68,6 +69,12 @@ class Card {
 
 const openPage = (pageId: string): PageState => ({ status: 'open', pageId, url: `https://paywell.example/${pageId}` });
 
+class PriceList extends OrderPolicy {
+  override checkOrder({ isTrusted, items }: OrderToCheck): void {
+    if (!isTrusted && items.length === 0) throw new DomainError('unprocessable', 'no_items', 'Customers must order items.');
+  }
+}
+
 describe('The subscriptions of the guide', () => {
   const cards = new Map<string, Card>();
   const links = new Map<string, string>();
@@ -82,8 +89,12 @@ describe('The subscriptions of the guide', () => {
   let earlyCalls = 0;
 
   class Gateway extends PaymentGateway {
+    constructor(private readonly open: PaymentPages['open']) {
+      super();
+    }
+
     override readonly pages: PaymentPages = {
-      open: (checkout) => recipe.open(checkout),
+      open: (checkout) => this.open(checkout),
       read: async (pageId) => (pageId.startsWith('card-') ? { status: 'processing', pageId } : openPage(pageId)),
       close: async () => ({ status: 'expired' }),
     };
@@ -94,9 +105,13 @@ describe('The subscriptions of the guide', () => {
   }
 
   before(async () => {
+    const list = [
+      { name: 'first', label: 'Has no stored cards', gateway: new Gateway(async ({ checkoutId }) => openPage(checkoutId)) },
+      { name: 'paywell', label: 'Paywell', gateway: new Gateway((checkout) => recipe.open(checkout)) },
+    ];
     recipe = await loadRecipe({
       payments: extendService(paymentModule, {
-        wire: ({ value }) => value(PaymentProviders, { list: [{ name: 'paywell', label: 'Paywell', gateway: new Gateway() }] }),
+        wire: ({ value }) => value(PaymentProviders, { list }),
       }),
       paywell: {
         chargeStoredCard: (card: Card, _money: object, options: { idempotencyKey: string }) =>
@@ -129,8 +144,9 @@ describe('The subscriptions of the guide', () => {
         },
       }),
     });
+    const orders = extendService(recipe.renewingOrders, { wire: ({ provide }) => provide(OrderPolicy, PriceList) });
     shop = await startTestShop({
-      services: [plans, recipe.renewingOrders, payments],
+      services: [plans, orders, payments],
       env: {
         PAYMENT_GATEWAY: 'custom',
         CARD_ENTRY: 'hosted',
@@ -182,6 +198,19 @@ describe('The subscriptions of the guide', () => {
     await shop.advance(2 * expiryMs);
     expect(await Promise.all(orderIds.map(readStatus))).to.deep.equal(['cancelled', 'created']);
     expect([declined.charges.size, pending.charges.size]).to.deep.equal([1, 1]);
+  });
+
+  it("leaves a subscriber's ordinary order to the payment page", async () => {
+    const card = new Card('paid');
+    await renew(card);
+    const placed = await shop.fetch('/api/orders', { user: 'ada', json: { items: [{ name: 'Towel', price: '9.00' }] } });
+    const { id } = (await placed.json()) as { id: string };
+    await shop.idle();
+    expect(links.has(id)).to.equal(false);
+
+    const checkout = await shop.fetch(`/api/payments/${id}/checkout`, { user: 'ada', json: { provider: 'paywell' } });
+    expect(await checkout.json()).to.have.property('url');
+    expect(card.charges.size).to.equal(1);
   });
 
   it('retries a handler that calls StartCheckout before the payment exists', async () => {
