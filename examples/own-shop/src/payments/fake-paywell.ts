@@ -36,7 +36,8 @@ const webhookSecret = 'fake-paywell-secret';
 export const startFakePaywell = async ({ shopUrl, port, file }: FakePaywellOptions = {}): Promise<FakePaywell> => {
   const store = new FakePaywellStore(file);
   const app = new Koa().use(answerRefusals).use(apiRoutes(store).routes()).use(pageRoutes(store, shopUrl).routes());
-  const server = port === undefined ? await listen(app, store.port).catch(() => listen(app, 0)) : await listen(app, port);
+  const listenOnLastOrFreePort = () => listen(app, store.port).catch(() => listen(app, 0));
+  const server = port === undefined ? await listenOnLastOrFreePort() : await listen(app, port);
   store.port = (server.address() as AddressInfo).port;
   const url = `http://127.0.0.1:${store.port}`;
   for (const payment of store.payments.values()) payment.url = `${url}/pay/${payment.id}`;

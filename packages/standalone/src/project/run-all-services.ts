@@ -51,14 +51,19 @@ export const planProcesses = (programs: readonly string[], chosen: readonly stri
   const ports = new Map<string, string>();
   const urls: Record<string, string> = {};
   for (const [index, name] of programs.entries()) {
-    const setting = `${name.toUpperCase().replaceAll('-', '_')}_URL`;
-    const defaultUrl = `http://127.0.0.1:${PORT + index}`;
+    const isChosen = names.includes(name);
+    const defaultPort = String(PORT + index);
+    if (isChosen) ports.set(name, defaultPort);
     // WEBHOOK_URL is not the address of the webhook service, but where that service posts the events.
-    const isUpstream = name !== 'gateway' && name !== 'webhook';
-    const givenUrl = isUpstream ? env[setting] : undefined;
-    if (isUpstream) urls[setting] = givenUrl ?? defaultUrl;
-    if (!names.includes(name)) continue;
-    const port = givenUrl === undefined ? String(PORT + index) : URL.parse(givenUrl)?.port;
+    if (name === 'gateway' || name === 'webhook') continue;
+
+    const setting = `${name.toUpperCase().replaceAll('-', '_')}_URL`;
+    const defaultUrl = `http://127.0.0.1:${defaultPort}`;
+    const givenUrl = env[setting];
+    urls[setting] = givenUrl ?? defaultUrl;
+    if (!isChosen || givenUrl === undefined) continue;
+
+    const port = URL.parse(givenUrl)?.port;
     if (!port) throw new ExplainedError(`${setting}: must be one URL with a port, such as ${defaultUrl}, to start ${name} here`);
     ports.set(name, port);
   }

@@ -11,6 +11,7 @@ import { type ProjectOptions, useDefaults } from './settings.js';
 export const runOneService = ({ services }: ProjectOptions): Promise<never> => {
   // The runners read the remaining arguments themselves.
   const [name = ''] = process.argv.splice(2, 1);
+  // Each runner reports its own errors. For an error before that, runProcess prints the message and exits.
   return run(name, services).catch((error: unknown) =>
     runProcess(() => {
       throw error;
