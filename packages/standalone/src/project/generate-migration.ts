@@ -1,7 +1,7 @@
 import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { ExplainedError, runProcess } from '@ordermill/service-kit';
-import type { SchemaChanges } from '../testing/schema-changes.js';
+import type { SchemaChanges } from './schema-changes.js';
 import type { ProjectOptions } from './settings.js';
 
 /**
@@ -20,7 +20,7 @@ export const generateMigration = ({ services }: ProjectOptions): Promise<never> 
         `Pass one of ${added.map((each) => each.name).join(', ')}, and then a name of only letters, such as AddWeight.`,
       );
 
-    const { findSchemaChanges } = await import('../testing/schema-changes.js');
+    const { findSchemaChanges } = await import('./schema-changes.js');
     const changes = await findSchemaChanges(service);
     stopping.throwIfAborted();
     if (changes.up.length === 0) {

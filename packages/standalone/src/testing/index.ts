@@ -1,3 +1,3 @@
 export type { TestRequest } from './requests.js';
-export { findSchemaChanges, type SchemaChanges } from './schema-changes.js';
+export { findSchemaChanges, type SchemaChanges } from '../project/schema-changes.js';
 export { startTestShop, type TestShop, type TestShopOptions } from './test-shop.js';

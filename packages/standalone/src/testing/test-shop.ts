@@ -17,7 +17,7 @@ import {
 } from '@ordermill/service-kit';
 import type { Module } from '../own-services.js';
 import { checkApproversAreHere, chooseModules, createServices } from '../services.js';
-import { acquireServer } from './databases.js';
+import { acquireServer } from '../temporary-databases.js';
 import { buildEvent, type GivenData, recordEvents } from './events.js';
 import { Failures } from './failures.js';
 import { Requests, type TestRequest } from './requests.js';

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { createLogger, openDatabase, type TypeOrmService } from '@ordermill/service-kit';
 import pg from 'pg';
-import { acquireServer } from './databases.js';
+import { acquireServer } from '../temporary-databases.js';
 
 /** The statements of a migration. Both lists are empty if the service's migrations match its entities. */
 export interface SchemaChanges {

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isError } from '@ordermill/kernel';
 import pg from 'pg';
-import { startEmbeddedPostgres } from '../embedded-postgres.js';
-import { clusterIn } from '../embedded-postgres/data-directory.js';
+import { startEmbeddedPostgres } from './embedded-postgres.js';
+import { clusterIn } from './embedded-postgres/data-directory.js';
 
 /** A PostgreSQL server on which a test shop may create databases. */
 export interface TestServer {
