@@ -8,7 +8,7 @@ describe('An order in the portal', () => {
     await page.goto('/');
     await page.getByRole('button', { name: 'Continue as demo' }).click();
     await page.getByRole('button', { name: 'New order' }).click();
-    await page.getByText('“test…” is paid').waitFor();
+    await page.getByText('“test…” as the description is paid').waitFor();
     await page.getByRole('textbox', { name: 'Amount' }).fill('207.00');
     await page.getByRole('textbox', { name: 'Description' }).fill('test top up e wallet');
     await page.mouse.click(5, 5);
