@@ -14,7 +14,8 @@ export const forgetShopSettings = () => {
   refuseServersInFile();
   const reference = readFileSync(join(root, 'docs/reference/settings.md'), 'utf8');
   for (const [, name = ''] of reference.matchAll(/^\| `([A-Z][A-Z\d_]+)`/gm)) {
-    if (name !== 'PATH') delete process.env[name];
+    // `npm test` passes its own server to each job in TEST_DATABASE_URL.
+    if (name !== 'PATH' && name !== 'TEST_DATABASE_URL') delete process.env[name];
   }
 };
 

@@ -105,7 +105,7 @@ const checkServer = async (url: string): Promise<void> => {
     await withClient(url, (client) => client.query('select 1'));
   } catch (cause) {
     const reason = isError(cause) ? cause.message : String(cause);
-    throw new Error(`startTestShop cannot connect to PostgreSQL: ${reason}. Correct TEST_DATABASE_URL, or unset it`, { cause });
+    throw new Error(`Cannot connect to PostgreSQL: ${reason}. Correct TEST_DATABASE_URL, or unset it`, { cause });
   }
 };
 
