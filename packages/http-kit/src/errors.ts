@@ -29,7 +29,8 @@ export const problems: Middleware<RequestState> = async (ctx, next) => {
     await next();
   } catch (error) {
     const { status, code } = asHttpProblem(error);
-    if (status >= 500) ctx.state.log[status === 503 ? 'warn' : 'error']({ err: error, code }, 'request failed');
+    if (status === 503) ctx.state.log.warn({ err: error, code }, 'request failed');
+    else if (status >= 500) ctx.state.log.error({ err: error, code }, 'request failed');
     respondWithProblem(ctx, error);
   }
 };
