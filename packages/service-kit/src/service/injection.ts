@@ -1,6 +1,5 @@
 // Inversify's own `bind().to()` would ignore the listed tokens, and silently skip decorators that are inherited or come from version 6.
 // So the container resolves the dependencies, and this file hands them to the class.
-import { ExplainedError } from '@ordermill/http-kit';
 import { type Decorators, type Injection, readDecorators, unwrapId } from './decorators.js';
 
 /** What a service offers to one of its bindings. */
@@ -13,14 +12,16 @@ export interface Injector {
   warn(message: string): void;
 }
 
-/** Creates `type` with the `listed` arguments, and injects what its `decorators` ask for beyond those. Throws if a dependency is missing. */
+/**
+ * Creates `type` with the `listed` arguments, and injects what its `decorators` ask for beyond those. A missing dependency is only a warning,
+ * because the decorators may be meant for the host's container, and the class may work without it.
+ */
 export const construct = (
   type: abstract new (...parameters: never[]) => unknown,
   listed: readonly unknown[],
   decorators: Decorators,
   injector: Injector,
 ): unknown => {
-  const injected: Injection[] = [];
   const defaulted: Injection[] = [];
 
   const parameters = [...listed];
@@ -29,7 +30,6 @@ export const construct = (
       defaulted.push(injection);
     } else {
       parameters[Number(injection.member)] = resolve(injection, type.name, injector);
-      injected.push(injection);
     }
   }
 
@@ -39,7 +39,6 @@ export const construct = (
     if (current === undefined) {
       const dependency = resolve(injection, type.name, injector);
       if (dependency !== undefined) instance[injection.member] = dependency;
-      injected.push(injection);
     } else if (!parameters.includes(current)) {
       defaulted.push(injection);
     }
@@ -48,12 +47,8 @@ export const construct = (
   const advice = adviseHostContainer(injector.port, type.name);
   for (const injection of defaulted)
     injector.warn(`${type.name} keeps its default instead of ${describe(injection)}. Remove the default, or ${advice}`);
-  if (decorators.hasPostConstruct) {
-    const message = `The service does not call the @postConstruct method of ${type.name}. To have it called, ${advice}`;
-    // A class that needs no injection also ran in earlier releases, so its program may call the method itself.
-    if (injected.some(({ isOptional }) => !isOptional)) throw new ExplainedError(message);
-    injector.warn(message);
-  }
+  if (decorators.hasPostConstruct)
+    injector.warn(`The service does not call the @postConstruct method of ${type.name}. To have it called, ${advice}`);
   return instance;
 };
 
@@ -67,7 +62,8 @@ const resolve = (injection: Injection, className: string, injector: Injector): u
       ? `Bind ${id.name} in wire() to something that does not depend on ${injector.port}`
       : 'Inject a class that wire() binds, without a name or tag';
   const advice = adviseHostContainer(injector.port, className);
-  throw new ExplainedError(`${className} cannot get ${describe(injection)}. ${remedy}, or ${advice}`);
+  injector.warn(`${className} cannot get ${describe(injection)}. ${remedy}, or ${advice}`);
+  return undefined;
 };
 
 /**

@@ -98,8 +98,12 @@ const buildContainer = (bindings: Bindings, guard: Guard): Container => {
     };
     container.bind(idOf(token)).toResolvedValue(createGuarded, needs.map(idOf));
   }
-  for (const [token, { isEager }] of bindings) if (isEager) container.get(idOf(token));
-  for (const message of warnings) container.get(idOf(Warnings)).warn(message);
+  try {
+    for (const [token, { isEager }] of bindings) if (isEager) container.get(idOf(token));
+  } finally {
+    // If a constructor throws because it lacks a dependency, only the warning names the cause.
+    for (const message of warnings) container.get(idOf(Warnings)).warn(message);
+  }
   return container;
 };
 

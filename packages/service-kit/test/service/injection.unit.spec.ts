@@ -28,8 +28,7 @@ class Unbound extends Stock {}
 const stock = new Stock();
 const advice = 'value(Port, container.get(Adapter))';
 
-const start = (wire: (wiring: Wiring) => void) => {
-  const warnings: string[] = [];
+const start = (wire: (wiring: Wiring) => void, warnings: string[] = []) => {
   const withStock = (wiring: Wiring): void => {
     wire(wiring);
     wiring.value(Stock, stock);
@@ -75,16 +74,21 @@ describe("Inversify's decorators", () => {
         expect(dependencyOf(decorated(multiInject(Unbound), optional()))).to.deep.equal([]);
       });
 
-      const refused = {
+      const unmet = {
         'an unbound class': [inject(Unbound)],
+        'a list of an unbound class': [multiInject(Unbound)],
+        'a string': [inject('Logger')],
         'a symbol': [inject(Symbol('Stock'))],
         'a name': [inject(Stock), named('main')],
         'a tag': [inject(Stock), tagged('site', 'main')],
         'their own port': [inject(Port)],
       };
-      for (const [what, decorators] of Object.entries(refused)) {
-        it(`stop the start if they ask for ${what}`, () => {
-          expect(() => start(({ provide }) => provide(Port, decorated(...decorators)))).to.throw(advice);
+      for (const [what, decorators] of Object.entries(unmet)) {
+        it(`warn at the start, and get nothing, if they ask for ${what}`, () => {
+          const { get, warnings } = start(({ provide }) => provide(Port, decorated(...decorators)));
+          expect(warnings).to.have.length(1);
+          expect(warnings[0]).to.contain('Adapter cannot get').and.contain(advice);
+          expect(get(Port).dependency).to.equal(undefined);
         });
       }
 
@@ -115,13 +119,26 @@ describe("Inversify's decorators", () => {
     expect(warnings.join()).to.contain('keeps its default instead of @inject(Stock) for constructor parameter 1');
   });
 
-  it('stop the start if they form a cycle', () => {
+  it('name the missing dependency if the constructor fails without it', () => {
+    class Adapter {
+      readonly dependency: number;
+      constructor(unbound?: Unbound) {
+        this.dependency = (unbound as Unbound).count;
+      }
+    }
+    decorate(inject(Unbound), Adapter, 0);
+    const warnings: string[] = [];
+    expect(() => start(({ provide }) => provide(Port, Adapter), warnings)).to.throw(TypeError);
+    expect(warnings.join()).to.contain('cannot get @inject(Unbound) for constructor parameter 1');
+  });
+
+  it('warn if they form a cycle', () => {
     const other = withProperty(inject(Port));
     const wire = ({ use, provide }: Wiring): void => {
       provide(Port, withProperty(inject(other)));
       use(other);
     };
-    expect(() => start(wire)).to.throw('does not depend on Port');
+    expect(start(wire).warnings.join()).to.contain('does not depend on Port');
   });
 
   it('get a replaced Clock with its guard', () => {
@@ -132,10 +149,10 @@ describe("Inversify's decorators", () => {
     expect(() => (get(Port).dependency as Clock).now()).to.throw('must return a valid Date');
   });
 
-  it('stop the start for @postConstruct, but only warn if the class needs no injection', () => {
+  it('warn of @postConstruct, whether or not the class needs injection', () => {
     const adapter = withProperty(inject(Stock));
     postConstruct()(adapter.prototype, 'init', {});
-    expect(() => start(({ provide }) => provide(Port, adapter))).to.throw('@postConstruct');
+    expect(start(({ provide }) => provide(Port, adapter)).warnings.join()).to.contain('@postConstruct');
     expect(start(({ provide }) => provide(Port, adapter, Stock)).warnings.join()).to.contain('@postConstruct');
   });
 
@@ -164,7 +181,7 @@ describe("Inversify's decorators", () => {
       Reflect.defineMetadata(key, { [member]: tags }, adapter);
       expect(dependencyOf(adapter)).to.equal(stock);
       tags.push({ key: 'named', value: 'main' });
-      expect(() => dependencyOf(adapter)).to.throw(advice);
+      expect(start(({ provide }) => provide(Port, adapter)).warnings.join()).to.contain(advice);
     });
   }
 });
