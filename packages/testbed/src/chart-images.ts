@@ -10,7 +10,7 @@ import { repository } from './releases/records.js';
 import { temporaryDirectory } from './servers.js';
 
 /** The release from which the cluster test upgrades. */
-export const previousRelease = { version: '0.5.0', commit: 'df9a10c830732a7dcca35f2268937893dffd7fbf' };
+export const previousRelease = { version: '0.6.0', commit: '464045f9ae07c963f3d1e29577e8214c636902f2' };
 
 export const currentVersion = (): string => (readJson(repository, 'lerna.json') as { readonly version: string }).version;
 

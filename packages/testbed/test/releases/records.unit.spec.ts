@@ -13,7 +13,16 @@ describe('Records of releases', () => {
   afterEach(() => rmSync(directory, { recursive: true }));
 
   it('are as they were released', () => {
-    expect(releasesWith('usage.txt')).to.include.members(['c1d40ef', '7b4b303', 'dc502a1', '0.2.0', '0.3.0', '0.4.0', '0.5.0']);
+    expect(releasesWith('usage.txt')).to.include.members([
+      'c1d40ef',
+      '7b4b303',
+      'dc502a1',
+      '0.2.0',
+      '0.3.0',
+      '0.4.0',
+      '0.5.0',
+      '0.6.0',
+    ]);
     expect(changedRecords(recordsDirectory)).to.deep.equal([]);
   });
 
