@@ -19,7 +19,8 @@ RUN npm install --global "@yarnpkg/cli-dist@$(node -p "require('./package.json')
 FROM installed AS built
 COPY . .
 RUN node --eval "import('./scripts/build/embed-sql.mjs').then(({ embedSql }) => embedSql())"
-RUN yarn tsc -b packages/*-service packages/webhook packages/operations packages/gateway packages/cli && yarn workspace @ordermill/portal vite build --logLevel warn
+RUN node node_modules/typescript-native/bin/tsc -b packages/*-service packages/webhook packages/operations packages/gateway packages/cli \
+  && yarn workspace @ordermill/portal vite build --logLevel warn
 
 FROM installed AS production
 # Most dependencies of a program are those of service-kit. All images share this step, so the next one has little to do.

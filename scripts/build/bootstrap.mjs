@@ -17,9 +17,8 @@ export const bootstrap = async ({ quiet = false, directories = [root], sourceMap
   checkNode();
   await withLock(async () => {
     await install();
-    if (!quiet) console.log('ordermill: building');
+    if (!quiet) console.log('ordermill: building and checking types, which can take a minute the first time');
     const needsPortal = directories.includes(root) || directories.includes(join(root, 'packages/portal'));
-    // The compiler uses one core.
     const [outcome, problem] = await Promise.all([
       compile(directories, { ...outputOf(quiet), sourceMaps }),
       needsPortal ? buildProduct(quiet) : undefined,

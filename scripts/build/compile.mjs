@@ -6,6 +6,9 @@ import { run } from '../shared/processes.mjs';
 import { embedSql } from './embed-sql.mjs';
 import { filesIn, fingerprint } from './stamps.mjs';
 
+/** TypeScript 7. The package `typescript` is version 6, for the tools that need its API. Both have a command `tsc`, so only a path is unambiguous. */
+export const nativeCompiler = 'node_modules/typescript-native/bin/tsc';
+
 /**
  * Checks and builds packages and those that they need, with `tsc -b`. Resolves with the exit code. With `sourceMaps`, the libraries
  * that are published without source maps get them too, until the next build.
@@ -15,7 +18,7 @@ export const compile = (directories, { sourceMaps = false, ...options } = {}) =>
   embedSql();
   for (const name of readdirSync(join(root, 'packages'))) markIfChanged(`packages/${name}`);
   const flags = sourceMaps ? ['--sourceMap'] : [];
-  return run(process.execPath, [join(root, 'node_modules/typescript/bin/tsc'), '-b', ...directories, ...flags], {
+  return run(process.execPath, [join(root, nativeCompiler), '-b', ...directories, ...flags], {
     cwd: root,
     ...options,
   });

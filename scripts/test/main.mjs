@@ -3,6 +3,7 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { bootstrap } from '../build/bootstrap.mjs';
+import { nativeCompiler } from '../build/compile.mjs';
 import { fail, root } from '../shared/checkout.mjs';
 import { isInterrupted, onInterrupt, run } from '../shared/processes.mjs';
 import { performAll } from './schedule.mjs';
@@ -41,8 +42,8 @@ const steps = {
   knip: () => [tool('knip', 'node_modules/knip/bin/knip.js', '--no-config-hints')],
   // The build has checked the packages.
   types: () => [
-    tool('types', 'node_modules/typescript/bin/tsc', '-p', 'scripts'),
-    tool('types own-shop', 'node_modules/typescript/bin/tsc', '-p', 'examples/own-shop', '--noEmit'),
+    tool('types', nativeCompiler, '-p', 'scripts'),
+    tool('types own-shop', nativeCompiler, '-p', 'examples/own-shop', '--noEmit'),
   ],
   unit: specs('unit'),
   int: specs('int'),

@@ -1,6 +1,5 @@
 import { execFile } from 'node:child_process';
 import { mkdir, symlink, writeFile } from 'node:fs/promises';
-import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { repository } from './releases/records.js';
@@ -46,5 +45,5 @@ export const buildPrismaProject = async (directory: string, files: ReturnType<ty
   await mkdir(join(directory, 'node_modules/@ordermill'));
   await symlink(join(repository, 'packages/eventing'), join(directory, 'node_modules/@ordermill/eventing'));
   await run(process.execPath, 'node_modules/prisma/build/index.js', 'generate');
-  await run(process.execPath, createRequire(import.meta.url).resolve('typescript/bin/tsc'));
+  await run(process.execPath, join(repository, 'node_modules/typescript-native/bin/tsc'));
 };

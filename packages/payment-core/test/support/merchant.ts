@@ -20,7 +20,7 @@ const run = promisify(execFile);
 const example = join(repository, 'examples/storefront');
 
 export const buildStorefront = (): Promise<unknown> =>
-  run(process.execPath, [join(repository, 'node_modules/typescript/bin/tsc'), '-p', example]);
+  run(process.execPath, [join(repository, 'node_modules/typescript-native/bin/tsc'), '-p', example]);
 
 export interface Merchant {
   readonly ordermill: ServiceProcess;

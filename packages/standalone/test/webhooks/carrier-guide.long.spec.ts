@@ -48,7 +48,7 @@ const compileGuide = async (shopUrl: string): Promise<string> => {
   for (const [name, content] of Object.entries(files)) await writeFile(join(folder, name), content);
   const output = ['--default-non-nullable=false', '--output', join(folder, 'ordermill.d.ts')];
   await runTool('openapi-typescript/bin/cli.js', [`${shopUrl}/openapi.json`, ...output]);
-  await runTool('typescript/bin/tsc', ['--project', folder]);
+  await runTool('typescript-native/bin/tsc', ['--project', folder]);
   return join(folder, 'main.js');
 };
 
