@@ -1,0 +1,14232 @@
+-- {"writtenAtMs":1798785009083,"lastTransactionId":1135,"notes":{"delivered":["01a2cff0-fe6e-799a-b52e-df1970f783c5","01a2cff0-feb4-7244-834a-eb413f9941e0"],"sent":"01a2cff1-0032-70d7-9987-610b8d5a51cf","unpaid":"01a2cff1-003b-73c3-b846-875d2f3a3a1e","parked":"01a2cff1-0047-7d4f-b616-0b35137532e1","retried":"01a2cff1-00e8-726e-9979-c4a6100e81b1","before":{"id":"01a2cff1-0032-70d7-9987-610b8d5a51cf","userId":"ada","amount":"207.00","currency":"EUR","description":"test","items":[],"status":"sent","cancelReason":null,"paymentMode":"auto","voucherCode":null,"discount":"0.00","customer":null,"shippingAddress":null,"billingAddress":null,"reference":null,"metadata":null,"shipment":null,"onHold":false,"holdReason":null,"pendingApprovals":[],"payment":{"status":"confirmed","refunded":"0.00"},"fulfilment":"complete","parcels":[{"number":1,"status":"sent","lines":[],"carrier":null,"trackingNumber":null,"trackingUrl":null,"sentAt":"2027-01-01T06:30:07.702Z","deliveredAt":null}],"cancellations":[],"returns":[],"addressVersion":1,"itemsVersion":1,"hasNote":false,"createdAt":"2027-01-01T06:30:07.666Z","updatedAt":"2027-01-01T06:30:07.702Z","version":3}}}
+\connect ordermill_event-store
+
+-- Dumped from database version 18.6
+-- Dumped by pg_dump version 18.6
+
+SET statement_timeout = 0;
+SET lock_timeout = 0;
+SET idle_in_transaction_session_timeout = 0;
+SET client_encoding = 'UTF8';
+SET standard_conforming_strings = on;
+SELECT pg_catalog.set_config('search_path', '', false);
+SET check_function_bodies = false;
+SET xmloption = content;
+SET client_min_messages = warning;
+SET row_security = off;
+CREATE SCHEMA eventing;
+CREATE TYPE eventing.claim_request AS (
+	claim uuid,
+	lease_ms double precision,
+	max_jobs integer,
+	max_bytes integer,
+	since timestamp with time zone,
+	since_id text
+);
+CREATE TYPE eventing.claimed_job AS (
+	key text,
+	id text,
+	due timestamp with time zone,
+	rounds integer,
+	state text,
+	first_failed_at timestamp with time zone,
+	was_claimed boolean,
+	body text,
+	envelope text
+);
+CREATE TYPE eventing.held_job AS (
+	key text,
+	id text,
+	claim uuid,
+	error text
+);
+CREATE TYPE eventing.job_change AS (
+	key text,
+	id text,
+	claim uuid,
+	rounds integer,
+	new_rounds integer,
+	error text,
+	clears_error boolean,
+	state text,
+	ends_any_claim boolean,
+	new_claim uuid,
+	lease_ms double precision,
+	delay_ms double precision,
+	is_held boolean,
+	letter_id uuid
+);
+CREATE TYPE eventing.start_report AS (
+	group_key text,
+	turn uuid,
+	ago_ms double precision
+);
+CREATE TYPE eventing.lane_request AS (
+	consumer text,
+	is_timers boolean,
+	claim uuid,
+	lease_ms double precision,
+	max_jobs integer,
+	max_bytes integer,
+	max_per_turn integer,
+	max_per_subject integer,
+	busy_subjects text[],
+	max_running integer,
+	spacing_ms double precision,
+	reports_starts boolean,
+	has_unique_ids boolean,
+	freed_groups text[],
+	returned_groups text[],
+	starts eventing.start_report[]
+);
+CREATE TYPE eventing.reader AS (
+	consumer text,
+	only_types text[],
+	except_types text[],
+	only_redriven_runs boolean
+);
+CREATE FUNCTION eventing.add_event_to_inbox(of_consumer text, of_instance text, of_source text, of_id text, time_ms double precision, of_tries integer, skips_cancelled boolean) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET lock_timeout TO '250ms'
+    AS $$
+declare
+  -- An assignment is cheaper than PERFORM, which starts a query.
+  locked text := pg_advisory_xact_lock_shared(1868000006, hashtext(of_instance));
+begin
+  if skips_cancelled and eventing.is_cancelled(of_consumer, of_source, of_id) then
+    return false;
+  end if;
+  insert into eventing.inbox (service, source, id, event_time, tries)
+  values (of_consumer, of_source, of_id, to_timestamp(time_ms / 1000), of_tries) on conflict do nothing;
+  return found;
+end $$;
+CREATE FUNCTION eventing.add_to_inbox(of_consumer text, of_instance text, records json) RETURNS TABLE(added_source text, added_id text)
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET lock_timeout TO '250ms'
+    SET plan_cache_mode TO 'force_generic_plan'
+    AS $$
+begin
+  perform pg_advisory_xact_lock_shared(1868000006, hashtext(of_instance));
+  return query
+    insert into eventing.inbox (service, source, id, event_time, tries)
+    select of_consumer, source, id, to_timestamp(time / 1000), tries
+    from json_to_recordset(records) as record (source text, id text, time float8, tries integer) order by source, id
+    on conflict do nothing returning source, id;
+end $$;
+
+
+SET default_tablespace = '';
+
+SET default_table_access_method = heap;
+CREATE TABLE eventing.timer_requests (
+    key text NOT NULL,
+    service text NOT NULL,
+    id uuid NOT NULL,
+    consumer text,
+    due timestamp with time zone NOT NULL,
+    type text NOT NULL,
+    subject text NOT NULL,
+    data jsonb,
+    metadata jsonb,
+    body bytea,
+    envelope text
+);
+CREATE FUNCTION eventing.apply_timer_request(timer eventing.timer_requests) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  named_id uuid;
+begin
+  delete from eventing.timer_requests where key = timer.key and service = timer.service and id = timer.id;
+  if not found then
+    return;
+  end if;
+
+  perform eventing.take_timer_key(timer.service, timer.key, false, false);
+  perform from eventing.timers
+  where key = timer.key and coalesce(service = timer.service, false)
+    and isfinite(due) and (claimed_until is null or starts_with(metadata ->> '_under', claim::text));
+  if found then
+    return;
+  end if;
+  named_id := eventing.lock_named_timer(timer.service, timer.key);
+  perform from eventing.jobs
+  where id = named_id and (claimed_until is null or starts_with(envelope::json ->> 'under', claim::text) or strpos(envelope, '"repeat":{') > 0);
+  if found then
+    return;
+  end if;
+
+  if timer.consumer is null then
+    perform eventing.write_default_timer(timer, true);
+  else
+    perform eventing.write_named_timer(timer, true);
+  end if;
+end $$;
+CREATE FUNCTION eventing.body_of_run(body bytea, run_id uuid, planned_time text) RETURNS bytea
+    LANGUAGE sql STABLE
+    AS $$
+  select convert_to(
+    regexp_replace(
+      regexp_replace(convert_from(body, 'UTF8'), '(?<=[{,]"id":")[^"]*', run_id::text),
+      '(?<=[{,]"time":")[^"]*', planned_time),
+    'UTF8')
+$$;
+CREATE FUNCTION eventing.cancel_timer(of_service text, of_key text) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+declare
+  was_requested boolean := eventing.withdraw_timer_requests(of_service, of_key);
+  was_deleted boolean := eventing.take_timer_key(of_service, of_key, true, true);
+begin
+  return was_requested or was_deleted;
+end $$;
+CREATE FUNCTION eventing.check_positions() RETURNS trigger
+    LANGUAGE plpgsql SECURITY DEFINER
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+begin
+  perform eventing.repair_positions();
+  perform set_config('eventing.positions', 'checked', false);
+  return null;
+end $$;
+CREATE FUNCTION eventing.claim_events(reader eventing.reader, request eventing.claim_request) RETURNS SETOF eventing.claimed_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  since_id uuid := request.since_id;
+  job record;
+  claimed_ids uuid[];
+  bytes bigint := 0;
+begin
+  for job in
+    select id, due, rounds, postponed, first_failed_at, claimed_until, body, envelope from eventing.jobs
+    where consumer = reader.consumer and key is null and (due, id) >= (request.since, since_id) and due <= now()
+      and (claimed_until is null or claimed_until < now())
+      and (reader.only_redriven_runs is null or (type = subject and service is null))
+    order by due, id limit request.max_jobs for update skip locked
+  loop
+    return next row(job.id::text, job.id::text, job.due, job.rounds, job.postponed, job.first_failed_at, job.claimed_until is not null,
+      encode(job.body, 'base64'), job.envelope);
+    claimed_ids := claimed_ids || job.id;
+    bytes := bytes + octet_length(job.body);
+    exit when bytes >= request.max_bytes;
+  end loop;
+
+  update eventing.jobs set claim = request.claim, claimed_until = now() + request.lease_ms * interval '1 ms' where id = any (claimed_ids);
+
+  return next eventing.next_due_at((
+    select due from eventing.jobs
+    where consumer = reader.consumer and key is null and due > now() and due < now() + interval '2 s'
+    order by due limit 1));
+end $$;
+CREATE FUNCTION eventing.claim_from_lanes(of_consumer text, of_priorities integer[], woken text[], new_claim uuid, claim_ms double precision, most integer, most_bytes integer, per_turn integer, most_running integer, spacing_ms double precision) RETURNS text
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+declare
+  request eventing.lane_request;
+  result text;
+begin
+  request.consumer := of_consumer;
+  request.is_timers := 10 = any (of_priorities);
+  request.claim := new_claim;
+  request.lease_ms := claim_ms;
+  request.max_jobs := most;
+  request.max_bytes := most_bytes;
+  request.max_per_turn := per_turn;
+  request.max_per_subject := most;
+  request.busy_subjects := '{}';
+  request.max_running := most_running;
+  request.spacing_ms := claim_from_lanes.spacing_ms;
+  request.reports_starts := false;
+  request.has_unique_ids := false;
+  request.freed_groups := '{}';
+  request.returned_groups := woken;
+  request.starts := '{}';
+  result := eventing.claim_lanes(request);
+  insert into eventing.lanes (consumer, group_key, priority, due) values (of_consumer, '', of_priorities[1], 'epoch') on conflict do nothing;
+  return result;
+end $$;
+CREATE FUNCTION eventing.claim_lanes(request eventing.lane_request) RETURNS text
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_bitmapscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  cursors eventing.lane_cursors := eventing.lock_lanes(request.consumer, '{}');
+  moment timestamptz := cursors.locked_at;
+  is_limited boolean := request.max_running is not null or request.spacing_ms is not null;
+  of_priority smallint;
+  lane eventing.group_lanes;
+  obstacle record;
+  taken record;
+  -- The jobs of all turns are claimed by one update at the end, which is much cheaper than one for each.
+  claimed_rows tid[] := '{}';
+  claimed_ids uuid[] := '{}';
+  claimed_turns uuid[] := '{}';
+  reclaimed_ids uuid[] := '{}';
+  claimed_subjects text[] := '{}';
+  claimed_events bigint[] := '{}';
+  turns_by_id jsonb;
+  bytes bigint := 0;
+  idle_visits integer := 0;
+  has_yielded boolean := false;
+  skipping_lanes integer := 0;
+  has_more boolean := false;
+begin
+  perform eventing.record_starts(request, moment);
+  perform eventing.wake_lanes(request, cursors.priorities, moment);
+
+  <<priorities>>
+  foreach of_priority in array cursors.priorities loop
+    continue when (of_priority = 10) <> request.is_timers;
+    loop
+      has_more := cardinality(claimed_ids) >= request.max_jobs or bytes >= request.max_bytes or idle_visits >= 1000;
+      exit priorities when has_more;
+
+      moment := greatest(clock_timestamp(), moment + interval '1 microsecond');
+      select * into lane from eventing.group_lanes
+      where consumer = request.consumer and priority = of_priority and isfinite(due) and due between cursors.reached[of_priority] and moment
+      order by due limit 1;
+      cursors.reached[of_priority] := coalesce(lane.due, moment);
+      exit when not found;
+
+      -- A lane that this claim has visited already is up to date, and lists jobs whose rows are not claimed yet.
+      if lane.written_at <= cursors.locked_at and lane.running <> '{}' then
+        lane := eventing.refresh_lane(lane, moment);
+      end if;
+
+      if is_limited then
+        obstacle := eventing.find_obstacle(request, cursors, lane, moment);
+        if obstacle.until is not null then
+          has_yielded := has_yielded or obstacle.is_rival;
+          idle_visits := idle_visits + 1;
+          lane.due := obstacle.until;
+          lane.waits_for := 'limit';
+          perform eventing.store_lane(lane, moment);
+          continue;
+        end if;
+      end if;
+
+      taken := eventing.take_turn(request, lane, moment,
+        least(request.max_per_turn, request.max_jobs - cardinality(claimed_ids)), request.max_bytes - bytes, claimed_ids, claimed_subjects, claimed_events,
+        skipping_lanes);
+      if taken.skipped > 0 then
+        skipping_lanes := skipping_lanes + 1;
+      end if;
+      if taken.ids = '{}' then
+        idle_visits := idle_visits + 1;
+        continue;
+      end if;
+      claimed_rows := claimed_rows || taken.row_ids;
+      claimed_ids := claimed_ids || taken.ids;
+      claimed_turns := claimed_turns || array_fill(taken.ids[1], array[cardinality(taken.ids)]);
+      reclaimed_ids := reclaimed_ids || taken.reclaimed_ids;
+      claimed_subjects := claimed_subjects || taken.subjects;
+      claimed_events := claimed_events || taken.events;
+      bytes := bytes + taken.bytes;
+      if request.spacing_ms is not null then
+        perform eventing.reserve_start(request, lane.group_key, taken.ids[1], moment);
+      end if;
+    end loop;
+  end loop;
+
+  turns_by_id := jsonb_object(claimed_ids::text[], claimed_turns::text[]);
+  -- A row that was changed or locked meanwhile is not claimed, and its lane finds it again when the claim would have expired.
+  update eventing.jobs
+  set claim = request.claim, claimed_until = moment + request.lease_ms * interval '1 ms', turn = (turns_by_id ->> id::text)::uuid
+  where ctid = any (array(select ctid from eventing.jobs where ctid = any (claimed_rows) for update skip locked));
+
+  update eventing.lane_cursors set reached = cursors.reached where consumer = cursors.consumer and version = cursors.version;
+  return json_build_object('claimed', claimed_ids, 'reclaimed', reclaimed_ids, 'hasYielded', has_yielded, 'hasSkipped', skipping_lanes > 0,
+    'nextMs', case when has_more then 0
+      else ceil(extract(epoch from eventing.first_due_lanes(request.consumer, request.is_timers) - clock_timestamp()) * 1000) end);
+end $$;
+CREATE FUNCTION eventing.claim_named_timers(reader eventing.reader, request eventing.claim_request) RETURNS SETOF eventing.claimed_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  since_id uuid := request.since_id;
+  timer record;
+  claimed_ids uuid[];
+  bytes bigint := 0;
+begin
+  for timer in
+    select key, id, due, rounds, postponed, first_failed_at, claimed_until, body, envelope from eventing.jobs
+    where consumer = reader.consumer and key is not null and (due, id) >= (request.since, since_id) and due <= now()
+      and (claimed_until is null or claimed_until < now())
+    order by due, id limit request.max_jobs for update skip locked
+  loop
+    return next row(timer.key, timer.id::text, timer.due, timer.rounds, timer.postponed, timer.first_failed_at, timer.claimed_until is not null,
+      encode(timer.body, 'base64'), timer.envelope);
+    claimed_ids := claimed_ids || timer.id;
+    bytes := bytes + octet_length(timer.body);
+    exit when bytes >= request.max_bytes;
+  end loop;
+
+  update eventing.jobs set claim = request.claim, claimed_until = now() + request.lease_ms * interval '1 ms' where id = any (claimed_ids);
+
+  return next eventing.next_due_at((
+    select due from eventing.jobs
+    where consumer = reader.consumer and key is not null and due > now() and due < now() + interval '2 s'
+    order by due limit 1));
+end $$;
+CREATE FUNCTION eventing.claim_ordered(reader eventing.reader, request eventing.claim_request) RETURNS SETOF eventing.claimed_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  held record;
+  event record;
+  bytes bigint := 0;
+begin
+  for held in
+    select id, head, due, rounds, postponed, first_failed_at, claim from eventing.held_subjects
+    where consumer = reader.consumer and due between request.since and now()
+    order by due limit request.max_jobs for update skip locked
+  loop
+    update eventing.held_subjects set claim = request.claim, due = now() + request.lease_ms * interval '1 ms' where id = held.id;
+    select body, envelope into event from eventing.held_events where subject_id = held.id and position = held.head;
+    return next row(held.id::text, held.head::text, held.due, held.rounds, held.postponed, held.first_failed_at, held.claim is not null,
+      encode(event.body, 'base64'), event.envelope);
+    bytes := bytes + coalesce(octet_length(event.body), 0);
+    exit when bytes >= request.max_bytes;
+  end loop;
+
+  return next eventing.next_due_at((
+    select due from eventing.held_subjects
+    where consumer = reader.consumer and due > now() and due < now() + interval '2 s'
+    order by due limit 1));
+end $$;
+CREATE FUNCTION eventing.claim_runs(reader eventing.reader, request eventing.claim_request) RETURNS SETOF eventing.claimed_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET jit TO 'off'
+    AS $$
+declare
+  schedule eventing.schedules;
+begin
+  for schedule in
+    select * from eventing.schedules
+    where consumer = reader.consumer and name = any (reader.only_types) and cardinality(runs) > 0 and coalesce(retry_at, runs[1]) <= now()
+      and (claimed_until is null or claimed_until < now())
+    order by coalesce(retry_at, runs[1]), name collate "C" limit request.max_jobs for update skip locked
+  loop
+    update eventing.schedules set claim = request.claim, claimed_until = now() + request.lease_ms * interval '1 ms'
+    where consumer = schedule.consumer and name = schedule.name;
+    return next row(schedule.name, (extract(epoch from schedule.runs[1]) * 1000)::bigint::text, coalesce(schedule.retry_at, schedule.runs[1]),
+      schedule.rounds, schedule.postponed, schedule.first_failed_at, schedule.claimed_until is not null, null::text, null::text);
+  end loop;
+
+  return next eventing.next_due_at((
+    select min(due) from eventing.schedules, coalesce(retry_at, runs[1], next_run) due
+    where consumer = reader.consumer and name = any (reader.only_types) and due > now() and due < now() + interval '2 s'));
+end $$;
+CREATE FUNCTION eventing.claim_timers(reader eventing.reader, request eventing.claim_request) RETURNS SETOF eventing.claimed_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  timer record;
+  bytes bigint := 0;
+begin
+  for timer in
+    select key, id, due, rounds, claimed_until, type, subject, data, metadata from eventing.timers
+    where service = reader.consumer and due between request.since and now() and (claimed_until is null or claimed_until < now())
+      and (reader.only_types is null or type = any (reader.only_types))
+      and (reader.except_types is null or type <> all (reader.except_types))
+    order by due limit request.max_jobs for update skip locked
+  loop
+    update eventing.timers set claim = request.claim, claimed_until = now() + request.lease_ms * interval '1 ms'
+    where key = timer.key and id = timer.id;
+    return next row(timer.key, timer.id::text, timer.due, timer.rounds, timer.metadata ->> '_postponed', null::timestamptz,
+      timer.claimed_until is not null, timer.data::text,
+      json_build_object('type', timer.type, 'subject', timer.subject, 'metadata', timer.metadata - '_postponed' - '_under')::text);
+    bytes := bytes + coalesce(octet_length(timer.data::text), 0);
+    exit when bytes >= request.max_bytes;
+  end loop;
+
+  return next eventing.next_due_at((
+    select due from eventing.timers
+    where service = reader.consumer and due > now() and due < now() + interval '2 s'
+      and (reader.only_types is null or type = any (reader.only_types))
+      and (reader.except_types is null or type <> all (reader.except_types))
+    order by due limit 1));
+end $$;
+CREATE FUNCTION eventing.defer_events(of_consumer text, changes eventing.job_change[]) RETURNS SETOF boolean
+    LANGUAGE sql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+  select eventing.defer_job(change) from unnest(changes) change
+$$;
+CREATE FUNCTION eventing.defer_job(change eventing.job_change) RETURNS boolean
+    LANGUAGE plpgsql
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  update eventing.jobs
+  set rounds = greatest(rounds, change.new_rounds),
+    error = case when not change.clears_error then coalesce(change.error, error) end,
+    postponed = case when rounds <= change.rounds then change.state else postponed end,
+    first_failed_at = coalesce(first_failed_at, case when change.error is not null then now() end)
+  where id = change.id::uuid and (claim = change.claim or rounds < change.new_rounds);
+  if not found then
+    return false;
+  end if;
+
+  update eventing.jobs
+  set claim = change.new_claim,
+    claimed_until = now() + change.lease_ms * interval '1 ms',
+    due = coalesce(now() + change.delay_ms * interval '1 ms', due),
+    turn = case when change.new_claim is not null then turn end
+  where id = change.id::uuid and (claim is null or claim = change.claim or change.ends_any_claim);
+  return found;
+end $$;
+CREATE FUNCTION eventing.defer_named_timers(of_consumer text, changes eventing.job_change[]) RETURNS SETOF boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  change eventing.job_change;
+begin
+  foreach change in array changes loop
+    perform from eventing.jobs where id = change.id::uuid for update skip locked;
+    if found then
+      return next eventing.defer_job(change);
+    else
+      return next false;
+    end if;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.defer_ordered(of_consumer text, changes eventing.job_change[]) RETURNS SETOF boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  change eventing.job_change;
+begin
+  perform eventing.lock_subjects(array(select key::uuid from unnest(changes)));
+  foreach change in array changes loop
+    update eventing.held_subjects
+    set rounds = greatest(rounds, change.new_rounds),
+      error = case when not change.clears_error then coalesce(change.error, error) end,
+      postponed = case when rounds <= change.rounds then change.state else postponed end,
+      first_failed_at = coalesce(first_failed_at, case when change.error is not null then now() end)
+    where id = change.key::uuid and (claim = change.claim or (rounds < change.new_rounds and head = change.id::bigint));
+    if not found then
+      return next false;
+      continue;
+    end if;
+
+    update eventing.held_subjects
+    set claim = change.new_claim,
+      due = case when change.is_held then 'infinity' else coalesce(now() + change.delay_ms * interval '1 ms', now()) end,
+      letter_id = change.letter_id
+    where id = change.key::uuid and (claim is null or claim = change.claim or change.ends_any_claim);
+    return next found;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.defer_runs(of_consumer text, changes eventing.job_change[]) RETURNS SETOF boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET jit TO 'off'
+    AS $$
+declare
+  change eventing.job_change;
+begin
+  perform eventing.lock_schedules(of_consumer, array(select key from unnest(changes)));
+  foreach change in array changes loop
+    update eventing.schedules
+    set rounds = greatest(rounds, change.new_rounds),
+      error = case when not change.clears_error then coalesce(change.error, error) end,
+      postponed = case when rounds <= change.rounds then change.state else postponed end,
+      first_failed_at = coalesce(first_failed_at, case when change.error is not null then now() end)
+    where consumer = of_consumer and name = change.key
+      and (claim = change.claim or (rounds < change.new_rounds and (extract(epoch from runs[1]) * 1000)::bigint = change.id::bigint));
+    if not found then
+      return next false;
+      continue;
+    end if;
+
+    update eventing.schedules
+    set claim = change.new_claim,
+      claimed_until = now() + change.lease_ms * interval '1 ms',
+      retry_at = coalesce(now() + change.delay_ms * interval '1 ms', retry_at)
+    where consumer = of_consumer and name = change.key and (claim is null or claim = change.claim or change.ends_any_claim);
+    return next found;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.defer_timers(of_consumer text, changes eventing.job_change[]) RETURNS SETOF boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  change eventing.job_change;
+  planned timestamptz;
+  new_metadata jsonb;
+  stored_rounds integer;
+begin
+  foreach change in array changes loop
+    select due + coalesce((select offset_ms from eventing.clock), 0) * interval '1 ms', metadata, rounds
+    into planned, new_metadata, stored_rounds from eventing.timers
+    where key = change.key and id = change.id::uuid and (claim = change.claim or rounds < change.new_rounds) for update skip locked;
+    if not found then
+      return next false;
+      continue;
+    end if;
+
+    -- Event-sourced services store no planned time, so it is saved before the column due changes.
+    new_metadata := jsonb_build_object('time', to_char(planned at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"')) || new_metadata;
+    if stored_rounds <= change.rounds then
+      new_metadata := (new_metadata - '_postponed') || jsonb_strip_nulls(jsonb_build_object('_postponed', change.state::jsonb));
+    end if;
+    update eventing.timers
+    set rounds = greatest(rounds, change.new_rounds),
+      error = case when not change.clears_error then coalesce(change.error, error) end,
+      metadata = new_metadata
+    where key = change.key and id = change.id::uuid;
+
+    update eventing.timers
+    set claim = change.new_claim,
+      claimed_until = now() + change.lease_ms * interval '1 ms',
+      due = case when change.is_held then 'infinity' else coalesce(now() + change.delay_ms * interval '1 ms', due) end
+    where key = change.key and id = change.id::uuid and (claim is null or claim = change.claim or change.ends_any_claim);
+    return next found;
+  end loop;
+end $$;
+CREATE TABLE eventing.jobs (
+    id uuid DEFAULT gen_random_uuid() NOT NULL,
+    consumer text NOT NULL,
+    due timestamp with time zone DEFAULT now() NOT NULL,
+    claim uuid,
+    claimed_until timestamp with time zone,
+    rounds integer DEFAULT 0 NOT NULL,
+    error text,
+    first_failed_at timestamp with time zone,
+    postponed text,
+    event_id text NOT NULL,
+    type text NOT NULL,
+    subject text NOT NULL,
+    body bytea NOT NULL,
+    envelope text NOT NULL,
+    service text,
+    key text,
+    priority smallint,
+    group_key text,
+    source text,
+    turn uuid
+);
+CREATE FUNCTION eventing.end_of_rate_limit(job eventing.jobs) RETURNS timestamp with time zone
+    LANGUAGE sql STABLE
+    AS $$
+  select nullif(not_before, 'infinity') from eventing.group_rates
+  where consumer = job.consumer and group_key = job.group_key order by written_at desc limit 1
+$$;
+CREATE FUNCTION eventing.envelope_under(envelope text, note text) RETURNS text
+    LANGUAGE sql IMMUTABLE
+    AS $_$
+  select regexp_replace(envelope, '(,"under":"[^"]*")?[}]$', '') || coalesce(',"under":"' || note || '"', '') || '}'
+$_$;
+CREATE FUNCTION eventing.find_default_timers(of_keys text[], of_ids text[]) RETURNS TABLE(timer_id text, timer_key text, timer_subject text, timer_claim uuid, is_repeating boolean)
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    SET plan_cache_mode TO 'force_generic_plan'
+    AS $$
+begin
+  return query
+    select wanted, key, subject, claim, false
+    from eventing.timers,
+      unnest(array[id::text, case when starts_with(metadata ->> '_under', claim::text) then split_part(metadata ->> '_under', ' ', 2) end]) wanted
+    where key = any (of_keys) and wanted = any (of_ids);
+end $$;
+CREATE FUNCTION eventing.find_named_timers(of_keys text[], of_ids text[]) RETURNS TABLE(timer_id text, timer_key text, timer_subject text, timer_claim uuid, is_repeating boolean)
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    SET plan_cache_mode TO 'force_generic_plan'
+    AS $$
+declare
+  row_ids uuid[] := eventing.find_timer_ids(of_keys);
+begin
+  return query
+    select wanted, key, subject, claim, wanted = id::text and strpos(envelope, '"repeat":{') > 0
+    from eventing.jobs,
+      unnest(array[id::text, case when starts_with(envelope::json ->> 'under', claim::text) then split_part(envelope::json ->> 'under', ' ', 2) end]) wanted
+    where id = any (row_ids) and wanted = any (of_ids);
+end $$;
+CREATE FUNCTION eventing.find_next_start(request eventing.lane_request, of_group text, running_turns uuid[], first_claim_ends timestamp with time zone, moment timestamp with time zone) RETURNS timestamp with time zone
+    LANGUAGE plpgsql
+    AS $$
+declare
+  spacing interval := request.spacing_ms * interval '1 ms';
+  rate eventing.group_rates;
+begin
+  select * into rate from eventing.group_rates where consumer = request.consumer and group_key = of_group order by written_at desc limit 1;
+  if rate.not_before = 'infinity' and rate.turn = any (running_turns) then
+    return first_claim_ends;
+  end if;
+
+  -- The turn has ended without a report, so it may have started just now. A late report corrects this.
+  if rate.not_before = 'infinity' then
+    perform eventing.store_rate(request.consumer, of_group, moment + spacing, rate.turn, moment);
+    return moment + spacing;
+  end if;
+
+  -- A deploy may have relaxed the limit since the row was written.
+  rate.not_before := least(rate.not_before, rate.written_at + spacing);
+  return case when rate.not_before > moment then rate.not_before end;
+end $$;
+CREATE TABLE eventing.group_lanes (
+    consumer text NOT NULL,
+    group_key text NOT NULL,
+    priority smallint NOT NULL,
+    written_at timestamp with time zone NOT NULL,
+    due timestamp with time zone NOT NULL,
+    waits_for text,
+    since timestamp with time zone NOT NULL,
+    since_id uuid DEFAULT '00000000-0000-0000-0000-000000000000'::uuid NOT NULL,
+    checked_at timestamp with time zone DEFAULT now() NOT NULL,
+    last_turn_at timestamp with time zone DEFAULT '-infinity'::timestamp with time zone NOT NULL,
+    running text[] DEFAULT '{}'::text[] NOT NULL,
+    turns uuid[] DEFAULT '{}'::uuid[] NOT NULL,
+    first_claim_ends timestamp with time zone
+);
+CREATE TABLE eventing.lane_cursors (
+    consumer text NOT NULL,
+    version bigint NOT NULL,
+    locked_at timestamp with time zone DEFAULT now() NOT NULL,
+    priorities smallint[] DEFAULT '{}'::smallint[] NOT NULL,
+    reached timestamp with time zone[] DEFAULT array_fill('-infinity'::timestamp with time zone, ARRAY[11], ARRAY[0]) NOT NULL
+);
+CREATE FUNCTION eventing.find_obstacle(request eventing.lane_request, cursors eventing.lane_cursors, lane eventing.group_lanes, moment timestamp with time zone, OUT until timestamp with time zone, OUT is_rival boolean) RETURNS record
+    LANGUAGE plpgsql
+    AS $$
+declare
+  other eventing.group_lanes;
+  turns uuid[] := lane.turns;
+  first_claim_ends timestamptz := lane.first_claim_ends;
+  own_last_turn timestamptz := lane.last_turn_at;
+  rival_last_turn timestamptz := '-infinity';
+  rival eventing.group_lanes;
+  urgent eventing.group_lanes;
+begin
+  is_rival := false;
+  if cardinality(cursors.priorities) > 1 then
+    for other in select * from eventing.lanes_of_group(lane.consumer, lane.group_key, array_remove(cursors.priorities, lane.priority)) loop
+      if other.written_at <= cursors.locked_at and other.running <> '{}' then
+        other := eventing.refresh_lane(other, moment);
+      end if;
+      turns := turns || other.turns;
+      first_claim_ends := least(first_claim_ends, other.first_claim_ends);
+      if (other.priority = 10) = (lane.priority = 10) then
+        own_last_turn := greatest(own_last_turn, other.last_turn_at);
+        if other.priority > lane.priority and (other.due <= moment or other.waits_for = 'limit') then
+          urgent := other;
+        end if;
+      else
+        rival_last_turn := greatest(rival_last_turn, other.last_turn_at);
+        -- A lane that has been due for longer has no worker with a free slot.
+        if other.due between moment - interval '3 s' and moment or (other.due > moment and other.waits_for = 'limit') then
+          rival := other;
+        end if;
+      end if;
+    end loop;
+  end if;
+
+  -- A slow claim may have read that time a while ago, and a lane that is stored with a past time could lie behind the cursor forever.
+  first_claim_ends := greatest(first_claim_ends, moment + interval '100 ms');
+  if request.spacing_ms is not null then
+    until := eventing.find_next_start(request, lane.group_key, turns, first_claim_ends, moment);
+  end if;
+  if until is null and cardinality(turns) >= request.max_running then
+    until := first_claim_ends;
+  end if;
+  if until is not null then
+    return;
+  end if;
+
+  -- The group has room, which goes to its more urgent jobs first. Timers and events take turns for the last of it, and timers begin.
+  if rival.due is not null and (request.spacing_ms is not null or cardinality(turns) = request.max_running - 1) then
+    is_rival := rival_last_turn < own_last_turn or (rival_last_turn = own_last_turn and rival.priority = 10);
+  end if;
+  if is_rival then
+    urgent := rival;
+  end if;
+  if urgent.due > moment then
+    urgent.due := moment;
+    perform eventing.store_lane(urgent, moment);
+  end if;
+  if urgent.due is not null then
+    until := moment + interval '50 ms';
+  end if;
+end $$;
+CREATE FUNCTION eventing.find_timer_ids(of_keys text[]) RETURNS uuid[]
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_sort TO 'off'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    SET plan_cache_mode TO 'force_generic_plan'
+    AS $$
+begin
+  return array(select id from eventing.jobs where key = any (of_keys) order by key);
+end $$;
+CREATE FUNCTION eventing.find_unsorted(of_consumer text, is_timers boolean, since timestamp with time zone, since_id uuid) RETURNS TABLE(job_id uuid, job_due timestamp with time zone, job_body text, job_envelope text)
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_bitmapscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  max_passed constant integer := 10000;
+  max_jobs constant integer := 500;
+  max_bytes constant integer := 4 * 1024 * 1024;
+  job record;
+  jobs integer := 0;
+  bytes bigint := 0;
+begin
+  for job in
+    select * from (
+      select *, row_number() over () = max_passed as is_last from (
+        (select id, due, priority, body, envelope from eventing.jobs
+         where not is_timers and consumer = of_consumer and key is null and (due, id) >= (since, since_id) and due <= now()
+         order by due, id limit max_passed)
+        union all
+        (select id, due, priority, body, envelope from eventing.jobs
+         where is_timers and consumer = of_consumer and key is not null and (due, id) >= (since, since_id) and due <= now()
+         order by due, id limit max_passed)) ahead) numbered
+    where priority is null or is_last
+  loop
+    if job.priority is null then
+      return query values (job.id, job.due, encode(job.body, 'base64'), job.envelope);
+      jobs := jobs + 1;
+      bytes := bytes + octet_length(job.body);
+    end if;
+    if job.is_last or jobs >= max_jobs or bytes >= max_bytes then
+      return query values (job.id, job.due, null::text, null::text);
+      return;
+    end if;
+  end loop;
+  return query values (null::uuid, eventing.first_due_unsorted(of_consumer, is_timers, now() + interval '1 microsecond'), null::text, null::text);
+end $$;
+CREATE FUNCTION eventing.finish_events(of_consumer text, held eventing.held_job[]) RETURNS SETOF eventing.held_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  same_claim record;
+begin
+  for same_claim in select claim, array_agg(id::uuid) as ids from unnest(held) group by claim loop
+    return query
+      delete from eventing.jobs where id = any (same_claim.ids) and claim = same_claim.claim
+      returning id::text, id::text, claim, null::text;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.finish_named_timers(of_consumer text, held eventing.held_job[]) RETURNS SETOF eventing.held_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+  timer record;
+begin
+  foreach job in array held loop
+    delete from eventing.jobs
+    where id = (select id from eventing.jobs where id = job.id::uuid and claim = job.claim for update skip locked)
+    returning subject, id, consumer, key, type into timer;
+    continue when not found;
+
+    insert into eventing.fired_timers (subject, id, consumer, key, type)
+    values (timer.subject, timer.id, timer.consumer, timer.key, timer.type) on conflict do nothing;
+    return next job;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.finish_ordered(of_consumer text, held eventing.held_job[]) RETURNS SETOF eventing.held_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+  finished_position bigint;
+begin
+  perform eventing.lock_subjects(array(select key::uuid from unnest(held)));
+  foreach job in array held loop
+    update eventing.held_subjects
+    set head = head + 1, due = now(), claim = null, rounds = 0, error = null, first_failed_at = null, letter_id = null, postponed = null
+    where id = job.key::uuid and claim = job.claim and head < tail
+    returning head - 1 into finished_position;
+    if not found then
+      delete from eventing.held_subjects where id = job.key::uuid and claim = job.claim returning head into finished_position;
+    end if;
+    continue when not found;
+
+    delete from eventing.held_events where subject_id = job.key::uuid and position = finished_position;
+    return next job;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.finish_runs(of_consumer text, held eventing.held_job[]) RETURNS SETOF eventing.held_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+begin
+  perform eventing.lock_schedules(of_consumer, array(select key from unnest(held)));
+  foreach job in array held loop
+    update eventing.schedules
+    set claim = null, claimed_until = null, retry_at = null, runs = runs[2:], rounds = 0, error = null, first_failed_at = null, postponed = null,
+      last_run = runs[1], last_ended_at = now(), last_error = left(job.error, 2000)
+    where consumer = of_consumer and name = job.key and claim = job.claim;
+    if found then
+      return next job;
+    end if;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.fire_default_timer(of_key text, of_id uuid, of_subject text, of_claim uuid, may_be_replaced boolean) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  timer record;
+begin
+  delete from eventing.timers where key = of_key and coalesce(id = of_id, false) returning service, type into timer;
+  if found then
+    insert into eventing.fired_timers (subject, id, consumer, key, type)
+    values (of_subject, of_id, timer.service, of_key, timer.type) on conflict do nothing;
+    return true;
+  end if;
+  if may_be_replaced then
+    -- No later step settles a timer of the default consumer, so its successor is released here.
+    update eventing.timers set claim = null, claimed_until = null where key = of_key and claim = of_claim and claimed_until is not null;
+    if found then
+      return true;
+    end if;
+  end if;
+  return exists (select from eventing.fired_timers where subject = of_subject and id = of_id);
+end $$;
+CREATE FUNCTION eventing.fire_named_timer(of_key text, of_id uuid, of_subject text, of_claim uuid, may_be_replaced boolean, keeps_row boolean) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  timer record;
+  row_ids uuid[];
+begin
+  if keeps_row then
+    select consumer, type into timer from eventing.jobs where id = of_id for update;
+  else
+    delete from eventing.jobs where id = of_id returning consumer, type into timer;
+  end if;
+  if found then
+    insert into eventing.fired_timers (subject, id, consumer, key, type)
+    values (of_subject, of_id, timer.consumer, of_key, timer.type) on conflict do nothing;
+    return true;
+  end if;
+  if may_be_replaced then
+    row_ids := eventing.find_timer_ids(array[of_key]);
+    if exists (select from eventing.jobs where id = any (row_ids) and claim = of_claim and claimed_until is not null) then
+      -- From now on, find_named_timers no longer finds the timer that has fired.
+      update eventing.jobs set envelope = replace(envelope, ' ' || of_id::text, '')
+      where id = any (row_ids) and strpos(envelope, ' ' || of_id::text) > 0;
+      return true;
+    end if;
+  end if;
+  return exists (select from eventing.fired_timers where subject = of_subject and id = of_id);
+end $$;
+CREATE FUNCTION eventing.first_due_events(reader eventing.reader, since timestamp with time zone) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select due from eventing.jobs
+    where consumer = reader.consumer and key is null and due >= since and due < now() + interval '2 s'
+      and (claimed_until is null or claimed_until < now())
+      and (reader.only_redriven_runs is null or (type = subject and service is null))
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.first_due_lanes(of_consumer text, is_timers boolean) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_bitmapscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  cursors eventing.lane_cursors;
+begin
+  select * into cursors from eventing.lane_cursors where consumer = of_consumer order by version desc limit 1;
+  return (
+    select min(lane.due) from unnest(cursors.priorities) wanted, lateral (
+      select due from eventing.group_lanes
+      where consumer = of_consumer and priority = wanted and isfinite(due)
+        and due >= least(cursors.reached[wanted], now()) and due < now() + interval '2 s'
+      order by due limit 1) lane
+    where (wanted = 10) = is_timers);
+end $$;
+CREATE FUNCTION eventing.first_due_named_timers(reader eventing.reader, since timestamp with time zone) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select due from eventing.jobs
+    where consumer = reader.consumer and key is not null and due >= since and due < now() + interval '2 s'
+      and (claimed_until is null or claimed_until < now())
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.first_due_ordered(reader eventing.reader, since timestamp with time zone) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select due from eventing.held_subjects
+    where consumer = reader.consumer and due >= since and due < now() + interval '2 s'
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.first_due_runs(reader eventing.reader, since timestamp with time zone) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select min(due) from eventing.schedules, coalesce(retry_at, runs[1], next_run) due
+    where consumer = reader.consumer and name = any (reader.only_types) and due < now() + interval '2 s'
+      and (claimed_until is null or claimed_until < now()));
+end $$;
+CREATE FUNCTION eventing.first_due_timers(reader eventing.reader, since timestamp with time zone) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select due from eventing.timers
+    where service = reader.consumer and due >= since and due < now() + interval '2 s' and (claimed_until is null or claimed_until < now())
+      and (reader.only_types is null or type = any (reader.only_types))
+      and (reader.except_types is null or type <> all (reader.except_types))
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.first_due_unsorted(of_consumer text, is_timers boolean, since timestamp with time zone) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_bitmapscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  if is_timers then
+    return (
+      select due from eventing.jobs
+      where consumer = of_consumer and key is not null and priority is null and due >= since and due < now() + interval '2 s'
+      order by due limit 1);
+  end if;
+  return (
+    select due from eventing.jobs
+    where consumer = of_consumer and key is null and priority is null and due >= since and due < now() + interval '2 s'
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.forget_failed_job(of_source text, of_id text, of_type text) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    SET plan_cache_mode TO 'force_generic_plan'
+    AS $$
+begin
+  if not (has_table_privilege('eventing.job_results', 'delete') and has_table_privilege('eventing.consumers', 'select')) then
+    return false;
+  end if;
+  delete from eventing.job_results
+  where event_id = of_id and source = of_source and state = 'failed'
+    and (select eventing.matches_patterns(patterns, of_type) from eventing.consumers where consumer = job_results.consumer);
+  return found;
+end $$;
+CREATE FUNCTION eventing.forward_lane() RETURNS trigger
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+begin
+  perform eventing.open_lanes(new.consumer, array[new.group_key], array[new.priority], array[new.due]);
+  return null;
+end $$;
+CREATE FUNCTION eventing.has_attributes(body bytea, attributes jsonb) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+begin
+  begin
+    return convert_from(body, 'UTF8')::jsonb @> attributes;
+  exception when data_exception then
+    return regexp_replace(convert_from(body, 'UTF8'), '(' || repeat(chr(92), 2) || 'u)(0000|[dD][89a-fA-F]..)', chr(92) || '1fffd', 'g')::jsonb
+      @> attributes;
+  end;
+exception when data_exception or statement_too_complex then
+  return false;
+end $$;
+CREATE FUNCTION eventing.has_open_events(of_consumer text, is_paused boolean, max_rounds integer) RETURNS boolean
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return exists (
+    select from eventing.jobs
+    where consumer = of_consumer and key is null and isfinite(due) and (
+      claimed_until > now()
+      or (not is_paused and due <= now())
+      or (not is_paused and error is not null and (max_rounds is null or rounds between 1 and max_rounds))));
+end $$;
+CREATE FUNCTION eventing.has_open_named_timers(of_consumer text, is_paused boolean, max_rounds integer) RETURNS boolean
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return exists (
+    select from eventing.jobs
+    where consumer = of_consumer and key is not null and isfinite(due)
+      and (claimed_until > now() or (not is_paused and (due <= now() or error is not null))));
+end $$;
+CREATE FUNCTION eventing.has_open_ordered(of_consumer text, is_paused boolean, max_rounds integer) RETURNS boolean
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return exists (
+    select from eventing.held_subjects
+    where consumer = of_consumer and isfinite(due)
+      and ((claim is not null and due > now()) or (not is_paused and (due <= now() or error is not null))));
+end $$;
+CREATE FUNCTION eventing.has_open_runs(of_consumer text, is_paused boolean, max_rounds integer) RETURNS boolean
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET jit TO 'off'
+    AS $$
+begin
+  return exists (
+    select from eventing.schedules, coalesce(retry_at, runs[1], next_run) due
+    where consumer = of_consumer and isfinite(due) and eventing.is_declared(schedules)
+      and (claimed_until > now() or (not is_paused and (due <= now() or error is not null))));
+end $$;
+CREATE FUNCTION eventing.has_open_timers(of_consumer text, is_paused boolean, max_rounds integer) RETURNS boolean
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return eventing.is_handled_live(of_consumer) and exists (
+    select from eventing.timers
+    where service = of_consumer and isfinite(due) and (
+      claimed_until > now()
+      or (not is_paused and due <= now())
+      or (not is_paused and error is not null and rounds between 1 and max_rounds)));
+end $$;
+CREATE FUNCTION eventing.is_cancelled(of_consumer text, of_source text, of_id text) RETURNS boolean
+    LANGUAGE plpgsql STABLE
+    SET enable_seqscan TO 'off'
+    AS $$
+declare
+  known_state text;
+begin
+  select state into known_state from eventing.job_results where event_id = of_id and source = of_source and consumer = of_consumer;
+  return known_state is not distinct from 'cancelled';
+end $$;
+CREATE TABLE eventing.schedules (
+    consumer text NOT NULL,
+    name text NOT NULL,
+    service text NOT NULL,
+    pattern text NOT NULL,
+    time_zone text NOT NULL,
+    missed text NOT NULL,
+    declared_at timestamp with time zone DEFAULT now() NOT NULL,
+    next_run timestamp with time zone NOT NULL,
+    runs timestamp with time zone[] DEFAULT '{}'::timestamp with time zone[] NOT NULL,
+    claim uuid,
+    claimed_until timestamp with time zone,
+    retry_at timestamp with time zone,
+    postponed text,
+    rounds integer DEFAULT 0 NOT NULL,
+    error text,
+    first_failed_at timestamp with time zone,
+    last_run timestamp with time zone,
+    last_ended_at timestamp with time zone,
+    last_error text
+);
+CREATE FUNCTION eventing.is_declared(schedule eventing.schedules) RETURNS boolean
+    LANGUAGE sql STABLE
+    AS $$
+  select exists (
+    select from eventing.instances where schedules -> schedule.consumer @> to_jsonb(schedule.name) and seen_at > now() - interval '30 s')
+$$;
+CREATE FUNCTION eventing.is_handled_live(of_consumer text) RETURNS boolean
+    LANGUAGE sql STABLE
+    AS $$
+  select exists (select from eventing.instances where consumers -> of_consumer <> '[]' and seen_at > now() - interval '30 s')
+$$;
+CREATE FUNCTION eventing.is_request_trigger_on() RETURNS boolean
+    LANGUAGE plpgsql STABLE
+    AS $$
+begin
+  return exists (
+    select from pg_trigger
+    where tgrelid = 'eventing.timer_requests'::regclass and tgname = 'on_timer_request'
+      and tgenabled::text in ('A', case current_setting('session_replication_role') when 'replica' then 'R' else 'O' end));
+end $$;
+CREATE FUNCTION eventing.keep_refused() RETURNS trigger
+    LANGUAGE plpgsql SECURITY DEFINER
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+begin
+  if exists (select from eventing.refused_events where position = old.position) then
+    return null;
+  end if;
+  return old;
+end $$;
+CREATE FUNCTION eventing.lanes_of_group(of_consumer text, of_group text, priorities smallint[]) RETURNS SETOF eventing.group_lanes
+    LANGUAGE sql STABLE
+    AS $$
+  select lane.* from unnest(priorities) wanted, lateral (
+    select * from eventing.group_lanes where consumer = of_consumer and group_key = of_group and priority = wanted
+    order by written_at desc limit 1) lane
+$$;
+CREATE FUNCTION eventing.lock_lanes(of_consumer text, new_priorities smallint[]) RETURNS eventing.lane_cursors
+    LANGUAGE plpgsql
+    AS $$
+declare
+  cursors eventing.lane_cursors;
+begin
+  perform pg_advisory_xact_lock(1868000007, hashtext(of_consumer));
+  select * into cursors from eventing.lane_cursors where consumer = of_consumer order by version desc limit 1;
+  if not found then
+    -- Version 0 stays, so that a statement which cannot see these rows yet fails here too.
+    insert into eventing.lane_cursors (consumer, version) values (of_consumer, 0), (of_consumer, 1) on conflict do nothing;
+    select * into cursors from eventing.lane_cursors where consumer = of_consumer and version = 1;
+  end if;
+
+  -- The server's clock was set back, or a failover has brought another clock.
+  if clock_timestamp() < any (cursors.reached) then
+    cursors.reached := array_fill(timestamptz '-infinity', array[11], array[0]);
+  end if;
+  if not cursors.priorities @> new_priorities then
+    cursors.priorities := array(select priority from generate_series(10, 0, -1) priority where priority = any (cursors.priorities || new_priorities));
+  end if;
+  update eventing.lane_cursors
+  set version = version + 1, locked_at = clock_timestamp(), priorities = cursors.priorities, reached = cursors.reached
+  where consumer = of_consumer and version = cursors.version
+  returning * into cursors;
+  return cursors;
+end $$;
+CREATE FUNCTION eventing.lock_named_timer(of_service text, of_key text) RETURNS uuid
+    LANGUAGE plpgsql
+    SET enable_sort TO 'off'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    SET plan_cache_mode TO 'force_generic_plan'
+    AS $$
+begin
+  return (select id from eventing.jobs where key = any (array[of_key]) and coalesce(service = of_service, false) order by key for update);
+end $$;
+CREATE FUNCTION eventing.lock_schedules(of_consumer text, names text[]) RETURNS void
+    LANGUAGE plpgsql
+    SET jit TO 'off'
+    AS $$
+begin
+  perform from eventing.schedules where consumer = of_consumer and name = any (names) order by name for update;
+end $$;
+CREATE FUNCTION eventing.lock_subjects(ids uuid[]) RETURNS void
+    LANGUAGE plpgsql
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  perform from eventing.held_subjects where id = any (ids) order by source, subject for update;
+end $$;
+CREATE FUNCTION eventing.lock_timer_requests(of_service text, of_key text) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  insert into eventing.timer_requests (key, service, id, due, type, subject)
+  values (of_key, of_service, '00000000-0000-0000-0000-000000000000', '9999-12-31', '', '') on conflict do nothing;
+  if found then
+    delete from eventing.timer_requests where key = of_key and service = of_service;
+  end if;
+end $$;
+CREATE FUNCTION eventing.matches_patterns(patterns jsonb, type text) RETURNS boolean
+    LANGUAGE sql IMMUTABLE
+    AS $_$
+  select exists (
+    select from jsonb_array_elements_text(patterns) pattern
+    where '.' || type ~ ('^' || (
+      select string_agg(
+        case word
+          when '#' then '([.][^.]*)*'
+          when '*' then '[.][^.]*'
+          else '[.]' || regexp_replace(word, '[][' || repeat(chr(92), 2) || '^$|?*+(){}]', repeat(chr(92), 3) || '&', 'g') end,
+        '' order by place)
+      from unnest(string_to_array(pattern, '.')) with ordinality words (word, place)) || '$'))
+$_$;
+CREATE FUNCTION eventing.next_due_at(due timestamp with time zone) RETURNS eventing.claimed_job
+    LANGUAGE sql IMMUTABLE
+    AS $$
+  select row(null, null, due, null, null, null, null, null, null)::eventing.claimed_job
+$$;
+CREATE FUNCTION eventing.next_visit(moment timestamp with time zone, skipping_lanes integer) RETURNS timestamp with time zone
+    LANGUAGE sql STABLE
+    AS $$
+  select to_timestamp(ceil(extract(epoch from moment + interval '50 ms' + skipping_lanes * interval '10 ms') * 4) / 4)
+$$;
+CREATE FUNCTION eventing.next_work_events(reader eventing.reader, max_rounds integer) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select min(greatest(due, eventing.end_of_rate_limit(jobs)))
+    from eventing.jobs
+    where consumer = reader.consumer and key is null
+      and (reader.only_redriven_runs is null or (type = subject and service is null))
+      and (due <= now() or error is null or max_rounds is null or rounds between 1 and max_rounds));
+end $$;
+CREATE FUNCTION eventing.next_work_named_timers(reader eventing.reader, max_rounds integer) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select min(greatest(due, eventing.end_of_rate_limit(jobs)))
+    from eventing.jobs where consumer = reader.consumer and key is not null);
+end $$;
+CREATE FUNCTION eventing.next_work_ordered(reader eventing.reader, max_rounds integer) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (select min(case when claim is null then due else now() end) from eventing.held_subjects where consumer = reader.consumer);
+end $$;
+CREATE FUNCTION eventing.next_work_runs(reader eventing.reader, max_rounds integer) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select min(coalesce(retry_at, runs[1], next_run)) from eventing.schedules
+    where consumer = reader.consumer and name = any (reader.only_types));
+end $$;
+CREATE FUNCTION eventing.next_work_timers(reader eventing.reader, max_rounds integer) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select min(due) from eventing.timers
+    where service = reader.consumer and (due <= now() or error is null or rounds between 1 and max_rounds));
+end $$;
+CREATE FUNCTION eventing.on_timer_request() RETURNS trigger
+    LANGUAGE plpgsql SECURITY DEFINER
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+begin
+  perform eventing.apply_timer_request(new);
+  return null;
+end $$;
+CREATE FUNCTION eventing.open_lanes(of_consumer text, groups text[], priorities smallint[], dues timestamp with time zone[]) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_bitmapscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  locked_at timestamptz := (eventing.lock_lanes(of_consumer, priorities)).locked_at;
+  moment timestamptz := locked_at;
+  opened record;
+  lane eventing.group_lanes;
+begin
+  for opened in select * from unnest(groups, priorities, dues) as opened (group_key, priority, first_due) loop
+    moment := moment + interval '1 microsecond';
+    select * into lane from eventing.group_lanes
+    where consumer = of_consumer and group_key = opened.group_key and priority = opened.priority order by written_at desc limit 1;
+    if not found then
+      insert into eventing.group_lanes (consumer, group_key, priority, written_at, due, since)
+      values (of_consumer, opened.group_key, opened.priority, locked_at, moment, opened.first_due);
+    elsif lane.due > moment or lane.since >= opened.first_due then
+      lane.due := least(lane.due, moment);
+      if lane.since >= opened.first_due then
+        lane.since := opened.first_due;
+        lane.since_id := '00000000-0000-0000-0000-000000000000';
+      end if;
+      perform eventing.store_lane(lane, locked_at);
+    end if;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.record_jobs(of_consumer text, new_state text, jobs json) RETURNS text
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET lock_timeout TO '250ms'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    SET plan_cache_mode TO 'force_generic_plan'
+    AS $$
+declare
+  max_steps constant integer := 40;
+  recorded integer;
+begin
+  for step in 1..max_steps loop
+    -- Reading pg_locks is slow, and nobody can have waited long for a young transaction.
+    if clock_timestamp() - now() > current_setting('deadlock_timeout')::interval - interval '500 milliseconds' then
+      perform from pg_catalog.pg_locks
+      where locktype = 'advisory' and classid = 1868000011 and objsubid = 2
+        and objid in (select (hashtext(of_consumer || ' ' || (job ->> 'id')) & 1023)::oid from json_array_elements(jobs) job)
+        and database = (select oid from pg_catalog.pg_database where datname = current_database())
+        and cardinality(pg_blocking_pids(pid)) > 0;
+      if found then
+        raise 'a transaction that cancels the job is waiting for a lock' using errcode = 'lock_not_available';
+      end if;
+    end if;
+    begin
+      insert into eventing.job_results as known (consumer, state, ended_at, source, event_id, attempt, error, result, subject, extensions)
+      select of_consumer, new_state, clock_timestamp(), job.*
+      from json_to_recordset(jobs) as job (source text, id text, attempt integer, error text, result text, subject text, extensions jsonb)
+      order by id, source
+      on conflict (event_id, source, consumer) do update
+      set state = excluded.state, ended_at = excluded.ended_at, attempt = excluded.attempt, error = excluded.error, result = excluded.result,
+        subject = coalesce(excluded.subject, known.subject), extensions = coalesce(excluded.extensions, known.extensions)
+      where known.state not in ('done', 'cancelled');
+      get diagnostics recorded = row_count;
+      exit;
+    exception when lock_not_available then
+      if step = max_steps then
+        raise;
+      end if;
+    end;
+  end loop;
+
+  if recorded = json_array_length(jobs) then
+    return 'recorded';
+  elsif json_array_length(eventing.without_cancelled_jobs(of_consumer, jobs)) < json_array_length(jobs) then
+    return 'cancelled';
+  end if;
+  return 'done';
+end $$;
+CREATE FUNCTION eventing.record_starts(request eventing.lane_request, moment timestamp with time zone) RETURNS void
+    LANGUAGE plpgsql
+    AS $$
+declare
+  report eventing.start_report;
+  reserved_turn uuid;
+begin
+  foreach report in array request.starts loop
+    select turn into reserved_turn from eventing.group_rates
+    where consumer = request.consumer and group_key = report.group_key order by written_at desc limit 1;
+    if reserved_turn = report.turn then
+      perform eventing.store_rate(request.consumer, report.group_key,
+        moment + coalesce(request.spacing_ms - report.ago_ms, 0) * interval '1 ms', null, moment);
+    end if;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.refresh_lane(INOUT lane eventing.group_lanes, moment timestamp with time zone) RETURNS eventing.group_lanes
+    LANGUAGE plpgsql STABLE
+    AS $$
+declare
+  ids uuid[];
+  first_returned timestamptz;
+begin
+  -- A timer that is set again while it runs gets a new id, and keeps its claim.
+  if lane.priority = 10 then
+    ids := eventing.find_timer_ids(lane.running);
+  else
+    ids := lane.running;
+  end if;
+
+  select coalesce(array_agg(coalesce(key, id::text)) filter (where claimed_until >= moment), '{}'),
+    coalesce(array_agg(distinct turn) filter (where claimed_until >= moment and turn is not null), '{}'),
+    min(greatest(claimed_until, moment + interval '100 ms')) filter (where claimed_until >= moment),
+    min(due) filter (where claimed_until is null or claimed_until < moment)
+  into lane.running, lane.turns, lane.first_claim_ends, first_returned
+  from eventing.jobs where id = any (ids) and coalesce(consumer = lane.consumer, false);
+
+  if first_returned <= lane.since then
+    lane.since := first_returned;
+    lane.since_id := '00000000-0000-0000-0000-000000000000';
+  end if;
+end $$;
+CREATE FUNCTION eventing.release_claimed_job(of_id uuid) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.jobs;
+  of_source text;
+  is_skipped boolean;
+begin
+  select * into job from eventing.jobs where id = of_id;
+  if job.key is null then
+    of_source := coalesce(job.source, '/' || job.service, substring(encode(job.body, 'escape') from '"source":"([^"]*)"'));
+  else
+    of_source := '/timers';
+  end if;
+  is_skipped := eventing.skip_event(job.consumer, of_source, job.event_id);
+  if is_skipped and job.claimed_until < now() then
+    return true;
+  end if;
+  if job.key is not null and strpos(job.envelope, '"repeat":{') > 0 then
+    update eventing.jobs set envelope = regexp_replace(envelope, ',"repeat":[{][^}]*[}]', '') where id = job.id;
+  end if;
+  return false;
+end $$;
+CREATE FUNCTION eventing.release_logged_event(of_service text, of_source text, of_id text, of_type text, of_subject text, is_published boolean) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+declare
+  is_running boolean;
+begin
+  select bool_or(not eventing.skip_event(consumer, of_source, of_id)) into is_running
+  from eventing.consumers
+  where service = of_service and exchange is null
+    and not (is_published and exists (select from eventing.queues where consumer = consumers.consumer and not has_broker))
+    and not exists (
+      select from eventing.sagas where consumer = consumers.consumer and subject = of_subject and started_at is not null and ended_at is null)
+    and eventing.matches_patterns(patterns, of_type);
+  return is_published and is_running is not true;
+end $$;
+CREATE FUNCTION eventing.release_named_timers(of_consumer text, held eventing.held_job[]) RETURNS SETOF timestamp with time zone
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+  ids uuid[];
+  successor_due timestamptz;
+begin
+  foreach job in array held loop
+    ids := eventing.find_timer_ids(array[job.key]);
+    update eventing.jobs set claim = null, claimed_until = null
+    where id = (select id from eventing.jobs where id = any (ids) and claim = job.claim and id <> job.id::uuid for update skip locked)
+    returning due into successor_due;
+    if found then
+      return next successor_due;
+      continue;
+    end if;
+
+    -- The timer may have been set again since its id was read.
+    ids := eventing.find_timer_ids(array[job.key]);
+    perform from eventing.jobs where id = any (ids) and claim = job.claim;
+    return next case when not found then timestamptz 'infinity' end;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.release_timers(of_consumer text, held eventing.held_job[]) RETURNS SETOF timestamp with time zone
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+  successor_due timestamptz;
+begin
+  foreach job in array held loop
+    select due into successor_due from eventing.timers
+    where key = job.key and claim = job.claim and id <> job.id::uuid for update skip locked;
+    if found then
+      update eventing.timers set claim = null, claimed_until = null where key = job.key and claim = job.claim;
+      return next successor_due;
+      continue;
+    end if;
+
+    perform from eventing.timers where key = job.key and claim = job.claim;
+    return next case when not found then timestamptz 'infinity' end;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.renew_events(of_consumer text, held eventing.held_job[], lease_ms double precision) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+begin
+  foreach job in array held loop
+    update eventing.jobs set claimed_until = now() + lease_ms * interval '1 ms'
+    where id = (select id from eventing.jobs where id = job.id::uuid and claim = job.claim for update skip locked);
+  end loop;
+end $$;
+CREATE FUNCTION eventing.renew_named_timers(of_consumer text, held eventing.held_job[], lease_ms double precision) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+  ids uuid[];
+begin
+  foreach job in array held loop
+    ids := eventing.find_timer_ids(array[job.key]);
+    update eventing.jobs set claimed_until = now() + lease_ms * interval '1 ms'
+    where id = (select id from eventing.jobs where id = any (ids) and claim = job.claim for update skip locked);
+  end loop;
+end $$;
+CREATE FUNCTION eventing.renew_ordered(of_consumer text, held eventing.held_job[], lease_ms double precision) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+begin
+  perform eventing.lock_subjects(array(select key::uuid from unnest(held)));
+  foreach job in array held loop
+    update eventing.held_subjects set due = now() + lease_ms * interval '1 ms' where id = job.key::uuid and claim = job.claim;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.renew_runs(of_consumer text, held eventing.held_job[], lease_ms double precision) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+begin
+  perform eventing.lock_schedules(of_consumer, array(select key from unnest(held)));
+  foreach job in array held loop
+    update eventing.schedules set claimed_until = now() + lease_ms * interval '1 ms'
+    where consumer = of_consumer and name = job.key and claim = job.claim;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.renew_timers(of_consumer text, held eventing.held_job[], lease_ms double precision) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+begin
+  foreach job in array held loop
+    perform from eventing.timers where key = job.key and claim = job.claim and claimed_until is not null for update skip locked;
+    continue when not found;
+    update eventing.timers set claimed_until = now() + lease_ms * interval '1 ms' where key = job.key and claim = job.claim;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.repair_positions() RETURNS void
+    LANGUAGE plpgsql SECURITY DEFINER
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+declare
+  newest bigint := (select max((marks #>> '{next,newest}')::bigint) from eventing.relays);
+begin
+  if current_setting('transaction_isolation') <> 'serializable'
+    or not exists (select from eventing.relays where (marks #>> '{next,origin}')::timestamptz = pg_postmaster_start_time()) then
+    newest := greatest(newest, (select max(position) from eventing.event_log));
+  end if;
+  if newest > (select last_value - (not is_called)::integer from eventing.event_log_position_seq) then
+    perform pg_advisory_xact_lock(1868000005);
+    perform setval('eventing.event_log_position_seq', newest) from eventing.event_log_position_seq
+    where newest > last_value - (not is_called)::integer;
+  end if;
+end $$;
+CREATE FUNCTION eventing.replace_run(of_id uuid, next_id uuid, due_ms double precision, planned_time text) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  timer record;
+begin
+  select consumer, subject, key, type into timer from eventing.jobs where id = of_id and strpos(envelope, '"repeat":{') > 0 for update;
+  if not found then
+    return;
+  end if;
+  if next_id = of_id then
+    update eventing.jobs set due = to_timestamp(due_ms / 1000), body = eventing.body_of_run(body, of_id, planned_time) where id = of_id;
+    return;
+  end if;
+  update eventing.jobs
+  set id = next_id, event_id = next_id::text, due = to_timestamp(due_ms / 1000), body = eventing.body_of_run(body, next_id, planned_time),
+    envelope = eventing.envelope_under(envelope, claim::text), rounds = 0, error = null, first_failed_at = null, postponed = null, priority = null
+  where id = of_id;
+  insert into eventing.fired_timers (subject, id, consumer, key, type)
+  values (timer.subject, of_id, timer.consumer, timer.key, timer.type) on conflict do nothing;
+end $$;
+CREATE FUNCTION eventing.reserve_start(request eventing.lane_request, of_group text, turn uuid, moment timestamp with time zone) RETURNS void
+    LANGUAGE plpgsql
+    AS $$
+begin
+  if request.reports_starts then
+    perform eventing.store_rate(request.consumer, of_group, 'infinity', turn, moment);
+  else
+    perform eventing.store_rate(request.consumer, of_group, moment + request.spacing_ms * interval '1 ms', null, moment);
+  end if;
+end $$;
+CREATE FUNCTION eventing.set_timer(of_service text, of_key text, of_consumer text, new_id uuid, at_ms double precision, in_ms double precision, offset_ms double precision, new_type text, new_subject text, new_data text, attributes text, new_envelope text, keeps_existing boolean) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+declare
+  timer eventing.timer_requests;
+  planned_time text;
+begin
+  timer.key := of_key;
+  timer.service := of_service;
+  timer.id := new_id;
+  timer.consumer := of_consumer;
+  timer.due := to_timestamp(coalesce(floor(extract(epoch from statement_timestamp()) * 1000) + ceil(in_ms), at_ms) / 1000);
+  timer.type := new_type;
+  timer.subject := new_subject;
+  planned_time := to_char((timer.due + offset_ms * interval '1 millisecond') at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"');
+  if of_consumer is null then
+    timer.data := new_data::jsonb;
+    timer.metadata := attributes::jsonb || jsonb_build_object('time', planned_time);
+  else
+    timer.body := convert_to('{"time":"' || planned_time || '",' || substr(attributes, 2), 'UTF8');
+    timer.envelope := new_envelope;
+  end if;
+
+  if keeps_existing then
+    insert into eventing.timer_requests select timer.* on conflict do nothing;
+    -- Seed scripts turn triggers off. Nothing would then apply the request at the commit, so it is applied now.
+    if not eventing.is_request_trigger_on() then
+      perform eventing.apply_timer_request(timer);
+    end if;
+    return;
+  end if;
+  perform eventing.withdraw_timer_requests(of_service, of_key);
+  if of_consumer is null then
+    perform eventing.write_default_timer(timer, false);
+  else
+    perform eventing.write_named_timer(timer, false);
+  end if;
+end $$;
+CREATE FUNCTION eventing.skip_event(of_consumer text, of_source text, of_id text) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET lock_timeout TO '10ms'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  if of_source is null or exists (select from eventing.inbox where source = of_source and id = of_id and service = of_consumer) then
+    return true;
+  end if;
+  begin
+    insert into eventing.inbox (service, source, id, tries) values (of_consumer, of_source, of_id, 0) on conflict do nothing;
+    if found then
+      insert into eventing.inbox (service, source, id, tries) values (of_consumer, of_source, of_id || ' erased', 0) on conflict do nothing;
+    end if;
+    return true;
+  exception when lock_not_available then
+    return false;
+  end;
+end $$;
+CREATE FUNCTION eventing.sort_jobs(of_consumer text, lanes jsonb) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_bitmapscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  ids uuid[] := array(select jsonb_object_keys(lanes)::uuid);
+  groups text[];
+  priorities smallint[];
+  dues timestamptz[];
+begin
+  with sorted as (
+    update eventing.jobs
+    set priority = (lanes -> id::text ->> 'priority')::smallint, group_key = lanes -> id::text ->> 'group', source = lanes -> id::text ->> 'source'
+    where ctid = any (array(select ctid from eventing.jobs where id = any (ids) and priority is null for update skip locked))
+    returning priority, group_key, due)
+  select array_agg(group_key), array_agg(priority), array_agg(first_due) into groups, priorities, dues
+  from (select group_key, priority, min(due) as first_due from sorted group by group_key, priority order by first_due) lane;
+  if groups is not null then
+    perform eventing.open_lanes(of_consumer, groups, priorities, dues);
+  end if;
+end $$;
+CREATE FUNCTION eventing.store_lane(lane eventing.group_lanes, moment timestamp with time zone) RETURNS void
+    LANGUAGE plpgsql
+    AS $$
+begin
+  update eventing.group_lanes
+  set written_at = moment, due = least(lane.due, moment + interval '1 minute'), waits_for = lane.waits_for,
+    since = lane.since, since_id = lane.since_id, checked_at = lane.checked_at, last_turn_at = lane.last_turn_at,
+    running = lane.running, turns = lane.turns, first_claim_ends = lane.first_claim_ends
+  where consumer = lane.consumer and group_key = lane.group_key and priority = lane.priority and written_at = lane.written_at;
+end $$;
+CREATE FUNCTION eventing.store_rate(of_consumer text, of_group text, new_not_before timestamp with time zone, new_turn uuid, moment timestamp with time zone) RETURNS void
+    LANGUAGE plpgsql
+    AS $$
+begin
+  update eventing.group_rates set written_at = moment, not_before = new_not_before, turn = new_turn
+  where ctid = (select ctid from eventing.group_rates where consumer = of_consumer and group_key = of_group order by written_at desc limit 1);
+  if not found then
+    insert into eventing.group_rates (consumer, group_key, written_at, not_before, turn)
+    values (of_consumer, of_group, moment, new_not_before, new_turn);
+  end if;
+end $$;
+CREATE FUNCTION eventing.take_timer_key(of_service text, of_key text, from_timers boolean, from_jobs boolean) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  was_free boolean;
+  was_deleted boolean := false;
+  named_id uuid;
+begin
+  insert into eventing.timers (key, service, id, due, type, subject, metadata)
+  values (of_key, of_service, '00000000-0000-0000-0000-000000000000', '9999-12-31', '', '', '{}')
+  on conflict (key, service) do update set rounds = 0 where false;
+  was_free := found;
+  if was_free or from_timers then
+    delete from eventing.timers where key = of_key and coalesce(service = of_service, false);
+    was_deleted := not was_free;
+  end if;
+  if from_jobs then
+    named_id := eventing.lock_named_timer(of_service, of_key);
+    delete from eventing.jobs where id = named_id;
+    was_deleted := was_deleted or found;
+  end if;
+  return was_deleted;
+end $$;
+CREATE FUNCTION eventing.take_turn(request eventing.lane_request, lane eventing.group_lanes, moment timestamp with time zone, max_jobs integer, max_bytes bigint, claimed_ids uuid[], claimed_subjects text[], claimed_events bigint[], skipping_lanes integer, OUT row_ids tid[], OUT ids uuid[], OUT reclaimed_ids uuid[], OUT subjects text[], OUT events bigint[], OUT bytes bigint, OUT skipped integer) RETURNS record
+    LANGUAGE plpgsql
+    AS $$
+declare
+  is_check_due boolean := lane.checked_at not between moment - interval '59 s' and moment;
+  -- Once per minute, the search looks back for a job that became due behind the lane's cursor.
+  look_from timestamptz := case when is_check_due then lane.since - interval '2 minutes' else lane.since end;
+  look_from_id uuid := lane.since_id;
+  job record;
+  names text[] := '{}';
+  next_due timestamptz;
+  can_start boolean;
+begin
+  row_ids := '{}';
+  ids := '{}';
+  reclaimed_ids := '{}';
+  subjects := '{}';
+  events := '{}';
+  bytes := 0;
+  skipped := 0;
+  for job in
+    select ctid, id, coalesce(key, id::text) as name, due, subject, source, event_id, hashtextextended(concat(source, ' ', event_id), 0) as event,
+      turn, claimed_until, octet_length(body) as size
+    from eventing.jobs
+    where consumer = lane.consumer and priority = lane.priority and group_key = lane.group_key and (due, id) >= (look_from, look_from_id)
+    order by due, id
+  loop
+    if job.due > moment or cardinality(ids) >= max_jobs or bytes >= max_bytes then
+      next_due := greatest(job.due, moment);
+      exit;
+    end if;
+    if skipped = 0 then
+      lane.since := job.due;
+      lane.since_id := job.id;
+    end if;
+
+    continue when job.id = any (claimed_ids);
+
+    if job.claimed_until >= moment then
+      -- An instance without these options may have claimed the job, or its worker has renewed a claim that had expired.
+      if job.name <> all (lane.running) then
+        lane.running := lane.running || job.name;
+        lane.turns := array_remove(array_remove(lane.turns, job.turn) || job.turn, null);
+        lane.first_claim_ends := least(lane.first_claim_ends, greatest(job.claimed_until, moment + interval '100 ms'));
+      end if;
+      continue;
+    end if;
+
+    can_start := job.subject <> all (request.busy_subjects);
+    if can_start and request.max_per_subject < request.max_jobs then
+      can_start := cardinality(array_positions(claimed_subjects, job.subject)) + cardinality(array_positions(subjects, job.subject))
+        < request.max_per_subject;
+    end if;
+    if can_start and request.has_unique_ids then
+      perform from eventing.jobs where event_id = job.event_id and source is not null
+        and coalesce(consumer = lane.consumer and source = job.source and claimed_until >= moment, false) limit 1;
+      can_start := not found and job.event <> all (claimed_events) and job.event <> all (events);
+    end if;
+    -- A user's transaction can lock a timer for a long time, and that must not hold up the other timers of its lane.
+    if can_start and request.is_timers then
+      perform from eventing.jobs where ctid = job.ctid for update skip locked;
+      can_start := found;
+    end if;
+    if not can_start then
+      skipped := skipped + 1;
+      exit when skipped >= 200;
+      continue;
+    end if;
+
+    row_ids := row_ids || job.ctid;
+    ids := ids || job.id;
+    names := names || job.name;
+    subjects := subjects || job.subject;
+    events := events || job.event;
+    bytes := bytes + job.size;
+    if job.claimed_until is not null then
+      reclaimed_ids := reclaimed_ids || job.id;
+    end if;
+  end loop;
+
+  if ids <> '{}' then
+    lane.running := lane.running || names;
+    lane.turns := lane.turns || ids[1];
+    lane.last_turn_at := moment;
+    lane.first_claim_ends := least(lane.first_claim_ends, moment + request.lease_ms * interval '1 ms');
+  end if;
+  lane.waits_for := case when skipped > 0 then 'subject' end;
+  lane.due := least(next_due, lane.first_claim_ends, case when skipped > 0 then eventing.next_visit(moment, skipping_lanes) end);
+
+  -- An empty lane stays until its check, because a lane that came and went with each job would leave a growing number of dead rows to search.
+  if is_check_due then
+    lane.checked_at := moment;
+    if lane.due is null then
+      select due, id into lane.since, lane.since_id from eventing.jobs
+      where consumer = lane.consumer and priority = lane.priority and group_key = lane.group_key order by due, id limit 1;
+      if not found then
+        delete from eventing.group_lanes
+        where consumer = lane.consumer and group_key = lane.group_key and priority = lane.priority and written_at = lane.written_at;
+        return;
+      end if;
+      lane.due := moment;
+    end if;
+  end if;
+  lane.due := coalesce(lane.due, lane.checked_at + interval '1 minute');
+  perform eventing.store_lane(lane, moment);
+end $$;
+CREATE FUNCTION eventing.waiting_since_events(of_consumer text) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select greatest(due, claimed_until) from eventing.jobs
+    where consumer = of_consumer and key is null and due <= now() and (claimed_until is null or claimed_until < now())
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.waiting_since_named_timers(of_consumer text) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select greatest(due, claimed_until) from eventing.jobs
+    where consumer = of_consumer and key is not null and due <= now() and (claimed_until is null or claimed_until < now())
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.waiting_since_ordered(of_consumer text) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (select due from eventing.held_subjects where consumer = of_consumer and due <= now() order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.waiting_since_runs(of_consumer text) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select greatest(due, claimed_until) from eventing.schedules, coalesce(retry_at, runs[1], next_run) due
+    where consumer = of_consumer and due <= now() and (claimed_until is null or claimed_until < now()) and eventing.is_declared(schedules)
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.waiting_since_timers(of_consumer text) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select greatest(due, claimed_until) from eventing.timers
+    where service = of_consumer and due <= now() and (claimed_until is null or claimed_until < now())
+      and (select eventing.is_handled_live(of_consumer))
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.wake_lanes(request eventing.lane_request, priorities smallint[], moment timestamp with time zone) RETURNS void
+    LANGUAGE plpgsql
+    AS $$
+declare
+  lane eventing.group_lanes;
+begin
+  for lane in
+    select waiting.* from unnest(request.freed_groups || request.returned_groups) woken,
+      eventing.lanes_of_group(request.consumer, woken, priorities) waiting
+    where waiting.due > moment and (waiting.waits_for is not null or (waiting.running <> '{}' and woken = any (request.returned_groups)))
+  loop
+    lane.due := moment;
+    perform eventing.store_lane(lane, moment);
+  end loop;
+end $$;
+CREATE FUNCTION eventing.withdraw_timer_requests(of_service text, of_key text) RETURNS boolean
+    LANGUAGE plpgsql
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  perform eventing.lock_timer_requests(of_service, of_key);
+  delete from eventing.timer_requests where key = of_key and service = of_service;
+  return found;
+end $$;
+CREATE FUNCTION eventing.without_cancelled_jobs(of_consumer text, records json) RETURNS json
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    SET plan_cache_mode TO 'force_generic_plan'
+    AS $$
+begin
+  -- OFFSET 0 makes PostgreSQL look up each job, also without statistics.
+  return (
+    select coalesce(json_agg(job), '[]') from json_array_elements(records) job
+    where not exists (
+      select from eventing.job_results
+      where event_id = job ->> 'id' and source = job ->> 'source' and consumer = of_consumer and state = 'cancelled' offset 0));
+end $$;
+CREATE FUNCTION eventing.write_default_timer(timer eventing.timer_requests, keeps_claimed boolean) RETURNS void
+    LANGUAGE plpgsql
+    AS $$
+begin
+  -- The row itself locks the key.
+  insert into eventing.timers (key, service, id, due, type, subject, data, metadata)
+  values (timer.key, timer.service, timer.id, timer.due, timer.type, timer.subject, timer.data, timer.metadata)
+  on conflict (key, service) do update
+  set id = excluded.id, due = excluded.due, type = excluded.type, subject = excluded.subject, data = excluded.data, rounds = 0, error = null,
+    claim = case when keeps_claimed then timers.claim end,
+    claimed_until = case when keeps_claimed then timers.claimed_until end,
+    metadata = case
+      when keeps_claimed and timers.claim is not null then excluded.metadata || jsonb_build_object('_under', timers.claim::text || ' ' || timers.id::text)
+      else excluded.metadata end;
+  perform eventing.take_timer_key(timer.service, timer.key, false, true);
+end $$;
+CREATE FUNCTION eventing.write_named_timer(timer eventing.timer_requests, keeps_claimed boolean) RETURNS void
+    LANGUAGE plpgsql
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $_$
+declare
+  named_id uuid;
+begin
+  perform eventing.take_timer_key(timer.service, timer.key, true, false);
+
+  -- A repeating timer with the same pattern and zone keeps its present run, which may be due, running or waiting for a retry.
+  if strpos(timer.envelope, '"repeat":{') > 0 then
+    named_id := eventing.lock_named_timer(timer.service, timer.key);
+    update eventing.jobs
+    set consumer = timer.consumer, type = timer.type, subject = timer.subject, priority = null,
+      body = eventing.body_of_run(timer.body, id, substring(convert_from(body, 'UTF8') from '"time":"([^"]*)"')),
+      envelope = left(timer.envelope, -1) || coalesce(substring(envelope from '(,"under":"[^"]*")[}]$'), '') || '}'
+    where id = named_id and (consumer = timer.consumer or claim is null)
+      and envelope::jsonb #> '{envelope,repeat}' = timer.envelope::jsonb #> '{envelope,repeat}';
+    if found then
+      return;
+    end if;
+  end if;
+
+  insert into eventing.jobs (key, service, consumer, id, event_id, due, type, subject, body, envelope)
+  values (timer.key, timer.service, timer.consumer, timer.id, timer.id::text, timer.due, timer.type, timer.subject, timer.body, timer.envelope)
+  on conflict (key, service) where key is not null do update
+  set consumer = excluded.consumer, id = excluded.id, event_id = excluded.event_id, due = excluded.due, type = excluded.type,
+    subject = excluded.subject, body = excluded.body, rounds = 0, error = null, first_failed_at = null, postponed = null, priority = null,
+    envelope = eventing.envelope_under(excluded.envelope, jobs.claim::text || case when keeps_claimed then ' ' || jobs.id::text else '' end);
+end $_$;
+CREATE TABLE eventing.answers (
+    id text NOT NULL,
+    fingerprint text NOT NULL,
+    status integer NOT NULL,
+    headers jsonb NOT NULL,
+    body text NOT NULL,
+    answered_at timestamp with time zone DEFAULT now() NOT NULL
+);
+CREATE TABLE eventing.answers_secret (
+    secret text
+);
+CREATE TABLE eventing.clock (
+    id boolean DEFAULT true NOT NULL,
+    offset_ms bigint NOT NULL,
+    CONSTRAINT clock_id_check CHECK (id)
+);
+CREATE TABLE eventing.consumers (
+    consumer text NOT NULL,
+    service text NOT NULL,
+    namespace text NOT NULL,
+    patterns jsonb NOT NULL,
+    delays jsonb NOT NULL,
+    ordered boolean NOT NULL,
+    exchange text,
+    started_at timestamp with time zone DEFAULT now() NOT NULL,
+    inbox_ms double precision,
+    results_ms double precision
+);
+CREATE TABLE eventing.dead_letters (
+    id bigint NOT NULL,
+    letter_id uuid DEFAULT gen_random_uuid() NOT NULL,
+    service text NOT NULL,
+    body bytea NOT NULL,
+    type text,
+    subject text,
+    event_id text,
+    reason text NOT NULL,
+    error text NOT NULL,
+    stack text NOT NULL,
+    tries integer NOT NULL,
+    first_failed_at timestamp with time zone DEFAULT now() NOT NULL,
+    parked_at timestamp with time zone DEFAULT now() NOT NULL,
+    envelope text
+);
+ALTER TABLE eventing.dead_letters ALTER COLUMN id ADD GENERATED ALWAYS AS IDENTITY (
+    SEQUENCE NAME eventing.dead_letters_id_seq
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1
+);
+CREATE TABLE eventing.deleted_events (
+    service text NOT NULL,
+    until timestamp with time zone NOT NULL
+);
+CREATE TABLE eventing.event_log (
+    "position" bigint NOT NULL,
+    transaction_id xid8 DEFAULT pg_current_xact_id() NOT NULL,
+    service text DEFAULT 'event-store'::text NOT NULL,
+    stream text,
+    version integer,
+    id text NOT NULL,
+    type text NOT NULL,
+    schema_version integer NOT NULL,
+    subject text NOT NULL,
+    "time" timestamp with time zone NOT NULL,
+    data jsonb NOT NULL,
+    metadata jsonb NOT NULL,
+    internal boolean DEFAULT false NOT NULL,
+    appended_at timestamp with time zone DEFAULT now() NOT NULL,
+    origin timestamp with time zone DEFAULT pg_postmaster_start_time()
+);
+ALTER TABLE eventing.event_log ALTER COLUMN "position" ADD GENERATED ALWAYS AS IDENTITY (
+    SEQUENCE NAME eventing.event_log_position_seq
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1
+);
+CREATE TABLE eventing.fired_timers (
+    subject text NOT NULL,
+    id uuid NOT NULL,
+    consumer text NOT NULL,
+    key text NOT NULL,
+    type text NOT NULL,
+    fired_at timestamp with time zone DEFAULT now() NOT NULL
+);
+CREATE TABLE eventing.group_rates (
+    consumer text NOT NULL,
+    group_key text NOT NULL,
+    written_at timestamp with time zone NOT NULL,
+    not_before timestamp with time zone NOT NULL,
+    turn uuid
+);
+CREATE TABLE public.archive (
+    "position" bigint NOT NULL,
+    id text NOT NULL,
+    source text NOT NULL,
+    type text NOT NULL,
+    subject text NOT NULL,
+    "time" timestamp with time zone NOT NULL,
+    archived_at timestamp with time zone DEFAULT now() NOT NULL,
+    event json NOT NULL,
+    tries integer
+);
+CREATE VIEW eventing.handled_messages AS
+ SELECT source,
+    id,
+    'event-store'::text AS service,
+    archived_at AS handled_at,
+    "time" AS event_time,
+    tries
+   FROM public.archive;
+CREATE TABLE eventing.held_events (
+    subject_id uuid NOT NULL,
+    "position" bigint NOT NULL,
+    event_id text NOT NULL,
+    type text NOT NULL,
+    body bytea NOT NULL,
+    envelope text NOT NULL
+);
+CREATE TABLE eventing.held_subjects (
+    id uuid DEFAULT gen_random_uuid() NOT NULL,
+    consumer text NOT NULL,
+    source text NOT NULL,
+    subject text NOT NULL,
+    head bigint DEFAULT 1 NOT NULL,
+    tail bigint NOT NULL,
+    due timestamp with time zone DEFAULT now() NOT NULL,
+    claim uuid,
+    rounds integer DEFAULT 0 NOT NULL,
+    error text,
+    first_failed_at timestamp with time zone,
+    letter_id uuid,
+    postponed text
+);
+CREATE TABLE eventing.inbox (
+    source text NOT NULL,
+    id text NOT NULL,
+    service text DEFAULT 'event-store'::text NOT NULL,
+    handled_at timestamp with time zone DEFAULT now() NOT NULL,
+    event_time timestamp with time zone,
+    tries integer
+);
+CREATE TABLE eventing.instances (
+    id text NOT NULL,
+    service text NOT NULL,
+    namespace text NOT NULL,
+    process text NOT NULL,
+    transport text NOT NULL,
+    consumers jsonb NOT NULL,
+    schedules jsonb DEFAULT '{}'::jsonb NOT NULL,
+    seen_at timestamp with time zone DEFAULT now() NOT NULL,
+    started_at timestamp with time zone DEFAULT now() NOT NULL,
+    ordered jsonb
+);
+CREATE TABLE eventing.job_results (
+    consumer text NOT NULL,
+    source text NOT NULL,
+    event_id text NOT NULL,
+    state text NOT NULL,
+    attempt integer DEFAULT 0 NOT NULL,
+    error text,
+    result text,
+    subject text,
+    extensions jsonb,
+    is_new_cancellation boolean DEFAULT false NOT NULL,
+    ended_at timestamp with time zone DEFAULT now() NOT NULL
+);
+CREATE TABLE eventing.lag_samples (
+    at timestamp with time zone NOT NULL,
+    pending integer NOT NULL,
+    lag_seconds double precision NOT NULL,
+    waiting integer,
+    failed integer DEFAULT 0 NOT NULL,
+    dead_letters integer DEFAULT 0 NOT NULL
+);
+CREATE TABLE eventing.lanes (
+    consumer text NOT NULL,
+    group_key text NOT NULL,
+    priority smallint NOT NULL,
+    due timestamp with time zone NOT NULL
+);
+CREATE TABLE eventing.letter_errors (
+    id uuid NOT NULL,
+    consumer text NOT NULL,
+    subject text,
+    extensions jsonb NOT NULL,
+    error text NOT NULL,
+    redriven_at timestamp with time zone DEFAULT now() NOT NULL
+);
+CREATE TABLE eventing.operations (
+    id uuid NOT NULL,
+    at timestamp with time zone NOT NULL,
+    actor text NOT NULL,
+    action text NOT NULL,
+    letter_id text,
+    event_id text,
+    event_type text
+);
+CREATE TABLE eventing.pauses (
+    consumer text NOT NULL,
+    since timestamp with time zone DEFAULT now() NOT NULL,
+    until timestamp with time zone NOT NULL
+);
+CREATE TABLE eventing.queues (
+    consumer text NOT NULL,
+    id uuid DEFAULT gen_random_uuid() NOT NULL,
+    namespace text NOT NULL,
+    patterns text[] NOT NULL,
+    ordered boolean NOT NULL,
+    has_broker boolean NOT NULL,
+    revision uuid DEFAULT gen_random_uuid() NOT NULL
+);
+CREATE TABLE eventing.rates (
+    consumer text NOT NULL,
+    slots jsonb NOT NULL,
+    used_at timestamp with time zone DEFAULT now() NOT NULL
+);
+CREATE TABLE eventing.rebuilds (
+    projection text NOT NULL,
+    id uuid NOT NULL,
+    status text NOT NULL,
+    requested_by text NOT NULL,
+    requested_at timestamp with time zone DEFAULT now() NOT NULL,
+    started_at timestamp with time zone,
+    finished_at timestamp with time zone,
+    built_to text DEFAULT ''::text NOT NULL,
+    followed pg_snapshot,
+    events_read bigint DEFAULT 0 NOT NULL,
+    events_total bigint DEFAULT 0 NOT NULL,
+    streams bigint DEFAULT 0 NOT NULL,
+    working_ms bigint DEFAULT 0 NOT NULL,
+    error text,
+    origin timestamp with time zone
+);
+CREATE TABLE eventing.refused_events (
+    "position" bigint NOT NULL,
+    service text NOT NULL,
+    subject text NOT NULL
+);
+CREATE TABLE eventing.refused_subjects (
+    service text NOT NULL,
+    subject text NOT NULL,
+    error text NOT NULL,
+    attempts integer NOT NULL,
+    refused_at timestamp with time zone DEFAULT now() NOT NULL,
+    due timestamp with time zone NOT NULL
+);
+CREATE TABLE eventing.relays (
+    service text NOT NULL,
+    last pg_snapshot NOT NULL,
+    next pg_snapshot NOT NULL,
+    "position" bigint NOT NULL,
+    leader text,
+    leader_until timestamp with time zone,
+    marks jsonb
+);
+CREATE TABLE eventing.replays (
+    id uuid DEFAULT gen_random_uuid() NOT NULL,
+    service text NOT NULL,
+    consumer text NOT NULL,
+    types text[] NOT NULL,
+    since timestamp with time zone NOT NULL,
+    "position" bigint NOT NULL,
+    last bigint NOT NULL,
+    inbox_ms double precision,
+    sent bigint DEFAULT 0 NOT NULL,
+    total bigint NOT NULL,
+    oldest timestamp with time zone,
+    deleted_until timestamp with time zone,
+    claim uuid,
+    claimed_until timestamp with time zone,
+    error text,
+    outcome text,
+    actor text NOT NULL,
+    created_at timestamp with time zone DEFAULT now() NOT NULL,
+    finished_at timestamp with time zone
+);
+CREATE TABLE eventing.saga_events (
+    consumer text NOT NULL,
+    subject text NOT NULL,
+    id uuid NOT NULL,
+    "position" bigint NOT NULL,
+    event_id text NOT NULL,
+    type text NOT NULL,
+    body text NOT NULL,
+    is_offered boolean DEFAULT false NOT NULL,
+    stored_at timestamp with time zone DEFAULT now() NOT NULL
+);
+ALTER TABLE eventing.saga_events ALTER COLUMN "position" ADD GENERATED ALWAYS AS IDENTITY (
+    SEQUENCE NAME eventing.saga_events_position_seq
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1
+);
+CREATE TABLE eventing.sagas (
+    consumer text NOT NULL,
+    subject text NOT NULL,
+    step text NOT NULL,
+    since timestamp with time zone NOT NULL,
+    started_at timestamp with time zone,
+    ended_at timestamp with time zone,
+    state jsonb DEFAULT '{}'::jsonb NOT NULL,
+    undo jsonb DEFAULT '[]'::jsonb NOT NULL,
+    reason text,
+    deadline timestamp with time zone,
+    deadline_id text,
+    metadata jsonb DEFAULT '{}'::jsonb NOT NULL,
+    history jsonb DEFAULT '[]'::jsonb NOT NULL,
+    has_events boolean DEFAULT false NOT NULL,
+    ignored integer DEFAULT 0 NOT NULL
+);
+CREATE TABLE eventing.samples (
+    consumer text NOT NULL,
+    at timestamp with time zone NOT NULL,
+    service text NOT NULL,
+    pending integer NOT NULL,
+    lag_seconds double precision NOT NULL,
+    waiting integer,
+    failed integer NOT NULL,
+    dead_letters integer NOT NULL,
+    unrouted integer NOT NULL
+);
+CREATE TABLE eventing.schema_versions (
+    version integer NOT NULL,
+    applied_at timestamp with time zone DEFAULT now() NOT NULL,
+    origin timestamp with time zone DEFAULT pg_postmaster_start_time()
+);
+CREATE TABLE eventing.streams (
+    category text NOT NULL,
+    projection text,
+    view text
+);
+CREATE TABLE eventing.timers (
+    key text NOT NULL,
+    service text DEFAULT 'event-store'::text NOT NULL,
+    id uuid NOT NULL,
+    due timestamp with time zone NOT NULL,
+    type text NOT NULL,
+    subject text NOT NULL,
+    data jsonb,
+    metadata jsonb NOT NULL,
+    claimed_until timestamp with time zone,
+    rounds integer DEFAULT 0 NOT NULL,
+    error text,
+    claim uuid
+);
+CREATE TABLE eventing.tries (
+    body_hash text NOT NULL,
+    service text DEFAULT 'event-store'::text NOT NULL,
+    tries integer NOT NULL,
+    last_at timestamp with time zone DEFAULT now() NOT NULL
+);
+ALTER TABLE public.archive ALTER COLUMN "position" ADD GENERATED ALWAYS AS IDENTITY (
+    SEQUENCE NAME public.archive_position_seq
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1
+);
+CREATE TABLE public.migrations (
+    id integer NOT NULL,
+    "timestamp" bigint NOT NULL,
+    name character varying NOT NULL
+);
+CREATE SEQUENCE public.migrations_id_seq
+    AS integer
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1;
+ALTER SEQUENCE public.migrations_id_seq OWNED BY public.migrations.id;
+CREATE TABLE public.ordermill_origin (
+    url_database text NOT NULL,
+    is_enforced boolean
+);
+CREATE TABLE public.replays (
+    id uuid NOT NULL,
+    service text NOT NULL,
+    types text[] NOT NULL,
+    subject text,
+    from_position bigint NOT NULL,
+    to_position bigint NOT NULL,
+    "position" bigint NOT NULL,
+    status text NOT NULL,
+    sent bigint DEFAULT 0 NOT NULL,
+    total bigint NOT NULL,
+    error text,
+    actor text NOT NULL,
+    claim uuid,
+    claimed_until timestamp with time zone,
+    created_at timestamp(3) with time zone NOT NULL,
+    finished_at timestamp(3) with time zone
+);
+ALTER TABLE ONLY public.migrations ALTER COLUMN id SET DEFAULT nextval('public.migrations_id_seq'::regclass);
+
+INSERT INTO eventing.answers_secret VALUES
+	('e9ba4a16-0a58-4b48-a039-172ac998d80da1b3fc0e-1077-4215-823a-ed2a1730e480');
+
+INSERT INTO eventing.consumers VALUES
+	('event-store', 'event-store', 'ordermill', '["#"]', '[1000, 10000, 60000]', false, NULL, '2027-01-01 06:30:06.555848+00', 2592000000, 0);
+
+
+
+
+
+
+
+
+
+INSERT INTO eventing.instances VALUES
+	('00875ace-5478-4645-8556-79a79512411a pid:[4026531836] 11291 8a0995d0-d24f-4d13-95b6-9c4d64894e51', 'event-store', 'ordermill', 'f32cde2f-f37e-4eff-8aae-e70646d50bdf', 'own', '{"event-store": ["#"]}', '{"event-store": []}', '2027-01-01 06:30:06.779776+00', '2027-01-01 06:30:06.779776+00', '[]');
+
+
+
+
+
+
+
+
+
+
+
+
+
+INSERT INTO eventing.relays VALUES
+	('event-store', '1028:1028:', '1028:1028:', 0, '00875ace-5478-4645-8556-79a79512411a pid:[4026531836] 11291 8a0995d0-d24f-4d13-95b6-9c4d64894e51', '2027-01-01 06:30:13.52818+00', '{"last": {"newest": "0", "origin": "2027-01-01T06:29:57.424528Z", "snapshot": "1028:1028:"}, "next": {"newest": "0", "origin": "2027-01-01T06:29:57.424528Z", "snapshot": "1028:1028:"}}');
+
+
+
+INSERT INTO eventing.samples VALUES
+	('event-store', '2027-01-01 06:30:00+00', 'event-store', 0, 0, 0, 0, 0, 0);
+
+INSERT INTO eventing.schema_versions VALUES
+	(1, '2027-01-01 06:30:06.159762+00', '2027-01-01 06:29:57.424528+00'),
+	(2, '2027-01-01 06:30:06.159762+00', '2027-01-01 06:29:57.424528+00'),
+	(3, '2027-01-01 06:30:06.159762+00', '2027-01-01 06:29:57.424528+00'),
+	(4, '2027-01-01 06:30:06.159762+00', '2027-01-01 06:29:57.424528+00'),
+	(5, '2027-01-01 06:30:06.159762+00', '2027-01-01 06:29:57.424528+00'),
+	(6, '2027-01-01 06:30:06.159762+00', '2027-01-01 06:29:57.424528+00'),
+	(7, '2027-01-01 06:30:06.159762+00', '2027-01-01 06:29:57.424528+00'),
+	(8, '2027-01-01 06:30:06.159762+00', '2027-01-01 06:29:57.424528+00');
+INSERT INTO eventing.streams VALUES
+	('posted', NULL, NULL);
+
+
+
+INSERT INTO public.archive OVERRIDING SYSTEM VALUE VALUES
+	(1, '01a2cff0-fe71-7a27-a1ce-ca60f7ac41da', '/order', 'order.created', '01a2cff0-fe6e-799a-b52e-df1970f783c5', '2027-01-01 06:30:07.215+00', '2027-01-01 06:30:07.262765+00', '{"time":"2027-01-01T06:30:07.215Z","datacontenttype":"application/json","dataschema":"https://ordermill.dev/schemas/order.created/v2","correlationid":"01a2cff0-fe71-7cc6-8b6d-23a946ae5eb0","sequence":"0000000001","subject":"01a2cff0-fe6e-799a-b52e-df1970f783c5","data":{"items":[{"name":"mug","price":"69.00","quantity":3}],"amount":"207.00","userId":"ada","currency":"EUR","discount":"0.00","description":"test","paymentMode":"auto","voucherCode":null},"specversion":"1.0","id":"01a2cff0-fe71-7a27-a1ce-ca60f7ac41da","source":"/order","type":"order.created","actor":"ada","traceparent":"00-e806947fcee011e4f00c89d73689983d-6d41f3fb591a872c-01"}', 1),
+	(2, '01a2cff0-fe9c-7b08-8d08-d9263c8c5dd8', '/payment', 'payment.requested', '01a2cff0-fe6e-799a-b52e-df1970f783c5', '2027-01-01 06:30:07.258+00', '2027-01-01 06:30:07.306264+00', '{"time":"2027-01-01T06:30:07.258Z","datacontenttype":"application/json","dataschema":"https://ordermill.dev/schemas/payment.requested/v1","correlationid":"01a2cff0-fe71-7cc6-8b6d-23a946ae5eb0","sequence":"0000000001","subject":"01a2cff0-fe6e-799a-b52e-df1970f783c5","data":{"amount":"207.00","userId":"ada","currency":"EUR","expiresAt":null,"paymentMode":"auto"},"specversion":"1.0","id":"01a2cff0-fe9c-7b08-8d08-d9263c8c5dd8","source":"/payment","type":"payment.requested","causationid":"01a2cff0-fe71-7a27-a1ce-ca60f7ac41da","actor":"payment","traceparent":"00-e806947fcee011e4f00c89d73689983d-6d41f3fb591a872c-01"}', 1),
+	(3, '01a2cff0-fe9c-7ae3-ad18-fd26241bc15d', '/payment', 'payment.confirmed', '01a2cff0-fe6e-799a-b52e-df1970f783c5', '2027-01-01 06:30:07.258+00', '2027-01-01 06:30:07.306264+00', '{"time":"2027-01-01T06:30:07.258Z","datacontenttype":"application/json","dataschema":"https://ordermill.dev/schemas/payment.confirmed/v2","correlationid":"01a2cff0-fe71-7cc6-8b6d-23a946ae5eb0","sequence":"0000000002","subject":"01a2cff0-fe6e-799a-b52e-df1970f783c5","data":{"amount":"207.00","userId":"ada","currency":"EUR","decision":{"seed":null,"policy":"description","reason":"the description starts with \"test\""},"attemptId":null,"reference":null},"specversion":"1.0","id":"01a2cff0-fe9c-7ae3-ad18-fd26241bc15d","source":"/payment","type":"payment.confirmed","causationid":"01a2cff0-fe71-7a27-a1ce-ca60f7ac41da","actor":"payment","traceparent":"00-e806947fcee011e4f00c89d73689983d-6d41f3fb591a872c-01"}', 1),
+	(4, '01a2cff0-feb4-7c60-ab3e-66c1513b2b70', '/order', 'order.created', '01a2cff0-feb4-7244-834a-eb413f9941e0', '2027-01-01 06:30:07.284+00', '2027-01-01 06:30:07.325702+00', '{"time":"2027-01-01T06:30:07.284Z","datacontenttype":"application/json","dataschema":"https://ordermill.dev/schemas/order.created/v2","correlationid":"01a2cff0-feb4-7c7d-aee5-c8dde0c4184a","sequence":"0000000001","subject":"01a2cff0-feb4-7244-834a-eb413f9941e0","data":{"items":[],"amount":"207.00","userId":"ada","currency":"EUR","discount":"0.00","description":"test","paymentMode":"auto","voucherCode":null},"specversion":"1.0","id":"01a2cff0-feb4-7c60-ab3e-66c1513b2b70","source":"/order","type":"order.created","actor":"ada","traceparent":"00-29c0f18dd1a98021d1165c39b0ed683e-fb035b225ed44c24-01"}', 1),
+	(5, '01a2cff0-fed5-7357-ac53-a6c376d57082', '/payment', 'payment.requested', '01a2cff0-feb4-7244-834a-eb413f9941e0', '2027-01-01 06:30:07.317+00', '2027-01-01 06:30:07.336989+00', '{"time":"2027-01-01T06:30:07.317Z","datacontenttype":"application/json","dataschema":"https://ordermill.dev/schemas/payment.requested/v1","correlationid":"01a2cff0-feb4-7c7d-aee5-c8dde0c4184a","sequence":"0000000001","subject":"01a2cff0-feb4-7244-834a-eb413f9941e0","data":{"amount":"207.00","userId":"ada","currency":"EUR","expiresAt":null,"paymentMode":"auto"},"specversion":"1.0","id":"01a2cff0-fed5-7357-ac53-a6c376d57082","source":"/payment","type":"payment.requested","causationid":"01a2cff0-feb4-7c60-ab3e-66c1513b2b70","actor":"payment","traceparent":"00-29c0f18dd1a98021d1165c39b0ed683e-fb035b225ed44c24-01"}', 1),
+	(6, '01a2cff0-fed5-79e6-bde8-c6d1b5a0e804', '/payment', 'payment.confirmed', '01a2cff0-feb4-7244-834a-eb413f9941e0', '2027-01-01 06:30:07.317+00', '2027-01-01 06:30:07.336989+00', '{"time":"2027-01-01T06:30:07.317Z","datacontenttype":"application/json","dataschema":"https://ordermill.dev/schemas/payment.confirmed/v2","correlationid":"01a2cff0-feb4-7c7d-aee5-c8dde0c4184a","sequence":"0000000002","subject":"01a2cff0-feb4-7244-834a-eb413f9941e0","data":{"amount":"207.00","userId":"ada","currency":"EUR","decision":{"seed":null,"policy":"description","reason":"the description starts with \"test\""},"attemptId":null,"reference":null},"specversion":"1.0","id":"01a2cff0-fed5-79e6-bde8-c6d1b5a0e804","source":"/payment","type":"payment.confirmed","causationid":"01a2cff0-feb4-7c60-ab3e-66c1513b2b70","actor":"payment","traceparent":"00-29c0f18dd1a98021d1165c39b0ed683e-fb035b225ed44c24-01"}', 1),
+	(7, '01a2cff0-fec8-7ff0-8a00-8acc129ff7fd', '/order', 'order.confirmed', '01a2cff0-fe6e-799a-b52e-df1970f783c5', '2027-01-01 06:30:07.303+00', '2027-01-01 06:30:07.380691+00', '{"time":"2027-01-01T06:30:07.303Z","datacontenttype":"application/json","dataschema":"https://ordermill.dev/schemas/order.confirmed/v1","correlationid":"01a2cff0-fe71-7cc6-8b6d-23a946ae5eb0","sequence":"0000000002","subject":"01a2cff0-fe6e-799a-b52e-df1970f783c5","data":{"amount":"207.00","userId":"ada","currency":"EUR","sendable":true},"specversion":"1.0","id":"01a2cff0-fec8-7ff0-8a00-8acc129ff7fd","source":"/order","type":"order.confirmed","causationid":"01a2cff0-fe9c-7ae3-ad18-fd26241bc15d","actor":"order","traceparent":"00-e806947fcee011e4f00c89d73689983d-6d41f3fb591a872c-01"}', 1),
+	(8, '01a2cff0-ff02-7cd2-89db-d93b573ee2ab', '/order', 'order.confirmed', '01a2cff0-feb4-7244-834a-eb413f9941e0', '2027-01-01 06:30:07.362+00', '2027-01-01 06:30:07.411375+00', '{"time":"2027-01-01T06:30:07.362Z","datacontenttype":"application/json","dataschema":"https://ordermill.dev/schemas/order.confirmed/v1","correlationid":"01a2cff0-feb4-7c7d-aee5-c8dde0c4184a","sequence":"0000000002","subject":"01a2cff0-feb4-7244-834a-eb413f9941e0","data":{"amount":"207.00","userId":"ada","currency":"EUR","sendable":true},"specversion":"1.0","id":"01a2cff0-ff02-7cd2-89db-d93b573ee2ab","source":"/order","type":"order.confirmed","causationid":"01a2cff0-fed5-79e6-bde8-c6d1b5a0e804","actor":"order","traceparent":"00-29c0f18dd1a98021d1165c39b0ed683e-fb035b225ed44c24-01"}', 1),
+	(9, '01a2cff0-ff10-7b34-b21f-94667de83796', '/order', 'order.sent', '01a2cff0-fe6e-799a-b52e-df1970f783c5', '2027-01-01 06:30:07.375+00', '2027-01-01 06:30:07.411375+00', '{"time":"2027-01-01T06:30:07.375Z","datacontenttype":"application/json","dataschema":"https://ordermill.dev/schemas/order.sent/v1","correlationid":"01a2cff0-fe71-7cc6-8b6d-23a946ae5eb0","sequence":"0000000003","subject":"01a2cff0-fe6e-799a-b52e-df1970f783c5","data":{"amount":"207.00","userId":"ada","currency":"EUR","discount":"0.00"},"specversion":"1.0","id":"01a2cff0-ff10-7b34-b21f-94667de83796","source":"/order","type":"order.sent","causationid":"01a2cff0-fec8-7ff0-8a00-8acc129ff7fd","actor":"order","traceparent":"00-e806947fcee011e4f00c89d73689983d-6d41f3fb591a872c-01"}', 1),
+	(10, '01a2cff0-ff3f-72a7-a2ea-de0d570a29cc', '/order', 'order.sent', '01a2cff0-feb4-7244-834a-eb413f9941e0', '2027-01-01 06:30:07.423+00', '2027-01-01 06:30:07.457117+00', '{"time":"2027-01-01T06:30:07.423Z","datacontenttype":"application/json","dataschema":"https://ordermill.dev/schemas/order.sent/v1","correlationid":"01a2cff0-feb4-7c7d-aee5-c8dde0c4184a","sequence":"0000000003","subject":"01a2cff0-feb4-7244-834a-eb413f9941e0","data":{"amount":"207.00","userId":"ada","currency":"EUR","discount":"0.00"},"specversion":"1.0","id":"01a2cff0-ff3f-72a7-a2ea-de0d570a29cc","source":"/order","type":"order.sent","causationid":"01a2cff0-ff02-7cd2-89db-d93b573ee2ab","actor":"order","traceparent":"00-29c0f18dd1a98021d1165c39b0ed683e-fb035b225ed44c24-01"}', 1),
+	(11, '01a2cff0-ff3c-7d3a-a8cc-4c6b81d1fdb2', '/voucher', 'voucher.issued', '01a2cff0-fe6e-799a-b52e-df1970f783c5', '2027-01-01 06:30:07.413+00', '2027-01-01 06:30:07.457117+00', '{"time":"2027-01-01T06:30:07.413Z","datacontenttype":"application/json","dataschema":"https://ordermill.dev/schemas/voucher.issued/v2","correlationid":"01a2cff0-fe71-7cc6-8b6d-23a946ae5eb0","sequence":"0000000001","subject":"01a2cff0-fe6e-799a-b52e-df1970f783c5","data":{"code":"46F8-SCXY-SBKD","amount":"5.00","locked":true,"userId":"ada","currency":"EUR","expiresAt":"2027-04-01T06:30:07.413Z"},"specversion":"1.0","id":"01a2cff0-ff3c-7d3a-a8cc-4c6b81d1fdb2","source":"/voucher","type":"voucher.issued","causationid":"01a2cff0-ff10-7b34-b21f-94667de83796","actor":"voucher","traceparent":"00-e806947fcee011e4f00c89d73689983d-6d41f3fb591a872c-01"}', 1),
+	(12, '01a2cff0-ff5e-713b-9b76-c3f2287ee0ce', '/voucher', 'voucher.issued', '01a2cff0-feb4-7244-834a-eb413f9941e0', '2027-01-01 06:30:07.451+00', '2027-01-01 06:30:07.495132+00', '{"time":"2027-01-01T06:30:07.451Z","datacontenttype":"application/json","dataschema":"https://ordermill.dev/schemas/voucher.issued/v2","correlationid":"01a2cff0-feb4-7c7d-aee5-c8dde0c4184a","sequence":"0000000001","subject":"01a2cff0-feb4-7244-834a-eb413f9941e0","data":{"code":"J89P-AF49-5KWG","amount":"5.00","locked":true,"userId":"ada","currency":"EUR","expiresAt":"2027-04-01T06:30:07.451Z"},"specversion":"1.0","id":"01a2cff0-ff5e-713b-9b76-c3f2287ee0ce","source":"/voucher","type":"voucher.issued","causationid":"01a2cff0-ff3f-72a7-a2ea-de0d570a29cc","actor":"voucher","traceparent":"00-29c0f18dd1a98021d1165c39b0ed683e-fb035b225ed44c24-01"}', 1),
+	(13, '01a2cff0-ffe9-7f7b-86ad-3f6c387ff3ac', '/order', 'order.delivered', '01a2cff0-fe6e-799a-b52e-df1970f783c5', '2027-01-01 06:30:07.592+00', '2027-01-01 06:30:07.603999+00', '{"time":"2027-01-01T06:30:07.592Z","datacontenttype":"application/json","dataschema":"https://ordermill.dev/schemas/order.delivered/v1","correlationid":"01a2cff0-fe71-7cc6-8b6d-23a946ae5eb0","sequence":"0000000004","subject":"01a2cff0-fe6e-799a-b52e-df1970f783c5","data":{"amount":"207.00","userId":"ada","currency":"EUR"},"specversion":"1.0","id":"01a2cff0-ffe9-7f7b-86ad-3f6c387ff3ac","source":"/order","type":"order.delivered","causationid":"01a2cff0-ff10-7b34-b21f-94667de83796","actor":"order","traceparent":"00-e806947fcee011e4f00c89d73689983d-6d41f3fb591a872c-01"}', 1),
+	(14, '01a2cff0-ffe9-76de-924e-4c666bb62704', '/order', 'order.delivered', '01a2cff0-feb4-7244-834a-eb413f9941e0', '2027-01-01 06:30:07.592+00', '2027-01-01 06:30:07.603999+00', '{"time":"2027-01-01T06:30:07.592Z","datacontenttype":"application/json","dataschema":"https://ordermill.dev/schemas/order.delivered/v1","correlationid":"01a2cff0-feb4-7c7d-aee5-c8dde0c4184a","sequence":"0000000004","subject":"01a2cff0-feb4-7244-834a-eb413f9941e0","data":{"amount":"207.00","userId":"ada","currency":"EUR"},"specversion":"1.0","id":"01a2cff0-ffe9-76de-924e-4c666bb62704","source":"/order","type":"order.delivered","causationid":"01a2cff0-ff3f-72a7-a2ea-de0d570a29cc","actor":"order","traceparent":"00-29c0f18dd1a98021d1165c39b0ed683e-fb035b225ed44c24-01"}', 1),
+	(15, '01a2cff1-0033-7dcb-9df4-92ed0a51e6b0', '/order', 'order.created', '01a2cff1-0032-70d7-9987-610b8d5a51cf', '2027-01-01 06:30:07.666+00', '2027-01-01 06:30:07.673249+00', '{"time":"2027-01-01T06:30:07.666Z","datacontenttype":"application/json","dataschema":"https://ordermill.dev/schemas/order.created/v2","correlationid":"01a2cff1-0033-746b-85db-aa89690f3af3","sequence":"0000000001","subject":"01a2cff1-0032-70d7-9987-610b8d5a51cf","data":{"items":[],"amount":"207.00","userId":"ada","currency":"EUR","discount":"0.00","description":"test","paymentMode":"auto","voucherCode":null},"specversion":"1.0","id":"01a2cff1-0033-7dcb-9df4-92ed0a51e6b0","source":"/order","type":"order.created","actor":"ada","traceparent":"00-b0df17777304c94bffefab6653b669b5-e0826540888364fc-01"}', 1),
+	(16, '01a2cff1-003b-76fa-b970-0678ab100dd6', '/order', 'order.created', '01a2cff1-003b-73c3-b846-875d2f3a3a1e', '2027-01-01 06:30:07.675+00', '2027-01-01 06:30:07.689614+00', '{"time":"2027-01-01T06:30:07.675Z","datacontenttype":"application/json","dataschema":"https://ordermill.dev/schemas/order.created/v2","correlationid":"01a2cff1-003b-7e1f-b898-fad5afb8e16e","sequence":"0000000001","subject":"01a2cff1-003b-73c3-b846-875d2f3a3a1e","data":{"items":[],"amount":"207.00","userId":"ada","currency":"EUR","discount":"0.00","description":"test","paymentMode":"manual","voucherCode":null},"specversion":"1.0","id":"01a2cff1-003b-76fa-b970-0678ab100dd6","source":"/order","type":"order.created","actor":"ada","traceparent":"00-4feeeb2ea80ab5f1c8d02dd35adff473-2c17d4e7a83bc2ff-01"}', 1),
+	(17, '01a2cff1-0038-7b8c-a836-2ea455383956', '/payment', 'payment.requested', '01a2cff1-0032-70d7-9987-610b8d5a51cf', '2027-01-01 06:30:07.672+00', '2027-01-01 06:30:07.689614+00', '{"time":"2027-01-01T06:30:07.672Z","datacontenttype":"application/json","dataschema":"https://ordermill.dev/schemas/payment.requested/v1","correlationid":"01a2cff1-0033-746b-85db-aa89690f3af3","sequence":"0000000001","subject":"01a2cff1-0032-70d7-9987-610b8d5a51cf","data":{"amount":"207.00","userId":"ada","currency":"EUR","expiresAt":null,"paymentMode":"auto"},"specversion":"1.0","id":"01a2cff1-0038-7b8c-a836-2ea455383956","source":"/payment","type":"payment.requested","causationid":"01a2cff1-0033-7dcb-9df4-92ed0a51e6b0","actor":"payment","traceparent":"00-b0df17777304c94bffefab6653b669b5-e0826540888364fc-01"}', 1),
+	(18, '01a2cff1-0038-75fc-b9d4-acd5d365c6bc', '/payment', 'payment.confirmed', '01a2cff1-0032-70d7-9987-610b8d5a51cf', '2027-01-01 06:30:07.672+00', '2027-01-01 06:30:07.689614+00', '{"time":"2027-01-01T06:30:07.672Z","datacontenttype":"application/json","dataschema":"https://ordermill.dev/schemas/payment.confirmed/v2","correlationid":"01a2cff1-0033-746b-85db-aa89690f3af3","sequence":"0000000002","subject":"01a2cff1-0032-70d7-9987-610b8d5a51cf","data":{"amount":"207.00","userId":"ada","currency":"EUR","decision":{"seed":null,"policy":"description","reason":"the description starts with \"test\""},"attemptId":null,"reference":null},"specversion":"1.0","id":"01a2cff1-0038-75fc-b9d4-acd5d365c6bc","source":"/payment","type":"payment.confirmed","causationid":"01a2cff1-0033-7dcb-9df4-92ed0a51e6b0","actor":"payment","traceparent":"00-b0df17777304c94bffefab6653b669b5-e0826540888364fc-01"}', 1),
+	(19, '01a2cff1-0047-795f-9363-4c5601042e27', '/order', 'order.created', '01a2cff1-0047-7d4f-b616-0b35137532e1', '2027-01-01 06:30:07.687+00', '2027-01-01 06:30:07.70196+00', '{"time":"2027-01-01T06:30:07.687Z","datacontenttype":"application/json","dataschema":"https://ordermill.dev/schemas/order.created/v2","correlationid":"01a2cff1-0047-716b-b730-38fca9267dd0","sequence":"0000000001","subject":"01a2cff1-0047-7d4f-b616-0b35137532e1","data":{"items":[],"amount":"209.00","userId":"ada","currency":"EUR","discount":"0.00","description":"test","paymentMode":"auto","voucherCode":null},"specversion":"1.0","id":"01a2cff1-0047-795f-9363-4c5601042e27","source":"/order","type":"order.created","actor":"ada","traceparent":"00-b1030f72f870e2700d6f386c0722856f-96932e3b17f32c53-01"}', 1),
+	(20, '01a2cff1-004a-7e5a-8b68-09ed8454750d', '/order', 'order.confirmed', '01a2cff1-0032-70d7-9987-610b8d5a51cf', '2027-01-01 06:30:07.689+00', '2027-01-01 06:30:07.70196+00', '{"time":"2027-01-01T06:30:07.689Z","datacontenttype":"application/json","dataschema":"https://ordermill.dev/schemas/order.confirmed/v1","correlationid":"01a2cff1-0033-746b-85db-aa89690f3af3","sequence":"0000000002","subject":"01a2cff1-0032-70d7-9987-610b8d5a51cf","data":{"amount":"207.00","userId":"ada","currency":"EUR","sendable":true},"specversion":"1.0","id":"01a2cff1-004a-7e5a-8b68-09ed8454750d","source":"/order","type":"order.confirmed","causationid":"01a2cff1-0038-75fc-b9d4-acd5d365c6bc","actor":"order","traceparent":"00-b0df17777304c94bffefab6653b669b5-e0826540888364fc-01"}', 1),
+	(21, '01a2cff1-0048-7ebc-abe7-f059da88dc15', '/payment', 'payment.requested', '01a2cff1-003b-73c3-b846-875d2f3a3a1e', '2027-01-01 06:30:07.688+00', '2027-01-01 06:30:07.711786+00', '{"time":"2027-01-01T06:30:07.688Z","datacontenttype":"application/json","dataschema":"https://ordermill.dev/schemas/payment.requested/v1","correlationid":"01a2cff1-003b-7e1f-b898-fad5afb8e16e","sequence":"0000000001","subject":"01a2cff1-003b-73c3-b846-875d2f3a3a1e","data":{"amount":"207.00","userId":"ada","currency":"EUR","expiresAt":"2027-01-02T06:30:07.688Z","paymentMode":"manual"},"specversion":"1.0","id":"01a2cff1-0048-7ebc-abe7-f059da88dc15","source":"/payment","type":"payment.requested","causationid":"01a2cff1-003b-76fa-b970-0678ab100dd6","actor":"payment","traceparent":"00-4feeeb2ea80ab5f1c8d02dd35adff473-2c17d4e7a83bc2ff-01"}', 1),
+	(22, '01a2cff1-0056-76c9-959a-32c2de182c40', '/order', 'order.sent', '01a2cff1-0032-70d7-9987-610b8d5a51cf', '2027-01-01 06:30:07.702+00', '2027-01-01 06:30:07.731552+00', '{"time":"2027-01-01T06:30:07.702Z","datacontenttype":"application/json","dataschema":"https://ordermill.dev/schemas/order.sent/v1","correlationid":"01a2cff1-0033-746b-85db-aa89690f3af3","sequence":"0000000003","subject":"01a2cff1-0032-70d7-9987-610b8d5a51cf","data":{"amount":"207.00","userId":"ada","currency":"EUR","discount":"0.00"},"specversion":"1.0","id":"01a2cff1-0056-76c9-959a-32c2de182c40","source":"/order","type":"order.sent","causationid":"01a2cff1-004a-7e5a-8b68-09ed8454750d","actor":"order","traceparent":"00-b0df17777304c94bffefab6653b669b5-e0826540888364fc-01"}', 1),
+	(23, '01a2cff1-0068-76a5-ba3b-d1247de3b099', '/voucher', 'voucher.issued', '01a2cff1-0032-70d7-9987-610b8d5a51cf', '2027-01-01 06:30:07.719+00', '2027-01-01 06:30:07.736028+00', '{"time":"2027-01-01T06:30:07.719Z","datacontenttype":"application/json","dataschema":"https://ordermill.dev/schemas/voucher.issued/v2","correlationid":"01a2cff1-0033-746b-85db-aa89690f3af3","sequence":"0000000001","subject":"01a2cff1-0032-70d7-9987-610b8d5a51cf","data":{"code":"M99J-6DPB-TRZB","amount":"5.00","locked":true,"userId":"ada","currency":"EUR","expiresAt":"2027-04-01T06:30:07.719Z"},"specversion":"1.0","id":"01a2cff1-0068-76a5-ba3b-d1247de3b099","source":"/voucher","type":"voucher.issued","causationid":"01a2cff1-0056-76c9-959a-32c2de182c40","actor":"voucher","traceparent":"00-b0df17777304c94bffefab6653b669b5-e0826540888364fc-01"}', 1),
+	(24, '01a2cff1-00e8-758c-a6a3-90f61ffe8339', '/order', 'order.created', '01a2cff1-00e8-726e-9979-c4a6100e81b1', '2027-01-01 06:30:07.848+00', '2027-01-01 06:30:07.857922+00', '{"time":"2027-01-01T06:30:07.848Z","datacontenttype":"application/json","dataschema":"https://ordermill.dev/schemas/order.created/v2","correlationid":"01a2cff1-00e8-7cda-a1c9-449c1e7bbde4","sequence":"0000000001","subject":"01a2cff1-00e8-726e-9979-c4a6100e81b1","data":{"items":[],"amount":"208.00","userId":"ada","currency":"EUR","discount":"0.00","description":"test","paymentMode":"auto","voucherCode":null},"specversion":"1.0","id":"01a2cff1-00e8-758c-a6a3-90f61ffe8339","source":"/order","type":"order.created","actor":"ada","traceparent":"00-566b068722aaf334cf3e5505dcd56fff-3724595080e5bf69-01"}', 1);
+INSERT INTO public.migrations VALUES
+	(1, 1764000000020, 'ServiceTables1764000000020'),
+	(2, 1764000000021, 'Streams1764000000021'),
+	(3, 1764000000022, 'ResponsesByTime1764000000022'),
+	(4, 1764000000023, 'RebuildOrigin1764000000023'),
+	(5, 1764000400000, 'Archive1764000400000'),
+	(6, 1764000400001, 'Replays1764000400001'),
+	(7, 1764000400002, 'Receipts1764000400002'),
+	(8, 1764000400003, 'AppendedEvents1764000400003'),
+	(9, 1764000400004, 'HandledMessages1764000400004');
+INSERT INTO public.ordermill_origin VALUES
+	('postgres', true);
+
+SELECT pg_catalog.setval('eventing.dead_letters_id_seq', 1, false);
+SELECT pg_catalog.setval('eventing.event_log_position_seq', 1, false);
+SELECT pg_catalog.setval('eventing.saga_events_position_seq', 1, false);
+SELECT pg_catalog.setval('public.archive_position_seq', 24, true);
+SELECT pg_catalog.setval('public.migrations_id_seq', 9, true);
+ALTER TABLE ONLY eventing.answers
+    ADD CONSTRAINT answers_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.clock
+    ADD CONSTRAINT clock_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.consumers
+    ADD CONSTRAINT consumers_pkey PRIMARY KEY (consumer);
+ALTER TABLE ONLY eventing.dead_letters
+    ADD CONSTRAINT dead_letters_letter_id_key UNIQUE (letter_id);
+ALTER TABLE ONLY eventing.dead_letters
+    ADD CONSTRAINT dead_letters_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.deleted_events
+    ADD CONSTRAINT deleted_events_pkey PRIMARY KEY (service);
+ALTER TABLE ONLY eventing.event_log
+    ADD CONSTRAINT event_log_pkey PRIMARY KEY ("position");
+ALTER TABLE ONLY eventing.event_log
+    ADD CONSTRAINT event_log_stream_version UNIQUE (stream, version);
+ALTER TABLE ONLY eventing.fired_timers
+    ADD CONSTRAINT fired_timers_pkey PRIMARY KEY (subject, id);
+ALTER TABLE ONLY eventing.group_lanes
+    ADD CONSTRAINT group_lanes_pkey PRIMARY KEY (consumer, group_key, priority, written_at);
+ALTER TABLE ONLY eventing.group_rates
+    ADD CONSTRAINT group_rates_pkey PRIMARY KEY (consumer, group_key, written_at);
+ALTER TABLE ONLY eventing.held_events
+    ADD CONSTRAINT held_events_pkey PRIMARY KEY (subject_id, "position");
+ALTER TABLE ONLY eventing.held_subjects
+    ADD CONSTRAINT held_subjects_key UNIQUE (consumer, source, subject);
+ALTER TABLE ONLY eventing.held_subjects
+    ADD CONSTRAINT held_subjects_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.inbox
+    ADD CONSTRAINT inbox_message PRIMARY KEY (source, id, service);
+ALTER TABLE ONLY eventing.instances
+    ADD CONSTRAINT instances_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.job_results
+    ADD CONSTRAINT job_results_pkey PRIMARY KEY (event_id, source, consumer);
+ALTER TABLE ONLY eventing.jobs
+    ADD CONSTRAINT jobs_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.lag_samples
+    ADD CONSTRAINT lag_samples_pkey PRIMARY KEY (at);
+ALTER TABLE ONLY eventing.lane_cursors
+    ADD CONSTRAINT lane_cursors_pkey PRIMARY KEY (consumer, version);
+ALTER TABLE ONLY eventing.lanes
+    ADD CONSTRAINT lanes_pkey PRIMARY KEY (consumer, group_key, priority);
+ALTER TABLE ONLY eventing.letter_errors
+    ADD CONSTRAINT letter_errors_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.operations
+    ADD CONSTRAINT operations_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.pauses
+    ADD CONSTRAINT pauses_pkey PRIMARY KEY (consumer);
+ALTER TABLE ONLY eventing.queues
+    ADD CONSTRAINT queues_pkey PRIMARY KEY (consumer);
+ALTER TABLE ONLY eventing.rates
+    ADD CONSTRAINT rates_pkey PRIMARY KEY (consumer);
+ALTER TABLE ONLY eventing.rebuilds
+    ADD CONSTRAINT rebuilds_pkey PRIMARY KEY (projection);
+ALTER TABLE ONLY eventing.refused_events
+    ADD CONSTRAINT refused_events_pkey PRIMARY KEY ("position");
+ALTER TABLE ONLY eventing.refused_subjects
+    ADD CONSTRAINT refused_subjects_pkey PRIMARY KEY (service, subject);
+ALTER TABLE ONLY eventing.relays
+    ADD CONSTRAINT relays_pkey PRIMARY KEY (service);
+ALTER TABLE ONLY eventing.replays
+    ADD CONSTRAINT replays_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.saga_events
+    ADD CONSTRAINT saga_events_pkey PRIMARY KEY (consumer, subject, id);
+ALTER TABLE ONLY eventing.sagas
+    ADD CONSTRAINT sagas_pkey PRIMARY KEY (consumer, subject);
+ALTER TABLE ONLY eventing.samples
+    ADD CONSTRAINT samples_pkey PRIMARY KEY (consumer, at);
+ALTER TABLE ONLY eventing.schedules
+    ADD CONSTRAINT schedules_pkey PRIMARY KEY (consumer, name);
+ALTER TABLE ONLY eventing.schema_versions
+    ADD CONSTRAINT schema_versions_pkey PRIMARY KEY (version);
+ALTER TABLE ONLY eventing.streams
+    ADD CONSTRAINT streams_pkey PRIMARY KEY (category);
+ALTER TABLE ONLY eventing.streams
+    ADD CONSTRAINT streams_projection_key UNIQUE (projection);
+ALTER TABLE ONLY eventing.timer_requests
+    ADD CONSTRAINT timer_requests_pkey PRIMARY KEY (key, service);
+ALTER TABLE ONLY eventing.timers
+    ADD CONSTRAINT timers_key PRIMARY KEY (key, service);
+ALTER TABLE ONLY eventing.tries
+    ADD CONSTRAINT tries_body PRIMARY KEY (body_hash, service);
+ALTER TABLE ONLY public.migrations
+    ADD CONSTRAINT "PK_8c82d7f526340ab734260ea46be" PRIMARY KEY (id);
+ALTER TABLE ONLY public.archive
+    ADD CONSTRAINT archive_pkey PRIMARY KEY ("position");
+ALTER TABLE ONLY public.archive
+    ADD CONSTRAINT archive_source_id UNIQUE (source, id);
+ALTER TABLE ONLY public.ordermill_origin
+    ADD CONSTRAINT ordermill_origin_pkey PRIMARY KEY (url_database);
+ALTER TABLE ONLY public.replays
+    ADD CONSTRAINT replays_pkey PRIMARY KEY (id);
+CREATE INDEX answers_answered_at ON eventing.answers USING btree (answered_at);
+CREATE INDEX dead_letters_parked_at ON eventing.dead_letters USING btree (parked_at, letter_id);
+CREATE INDEX event_log_appended_at ON eventing.event_log USING brin (appended_at) WITH (autosummarize='on');
+CREATE INDEX event_log_expiring ON eventing.event_log USING btree (appended_at) WHERE (stream IS NULL);
+CREATE INDEX event_log_subject ON eventing.event_log USING btree (subject) WHERE (stream IS NULL);
+CREATE INDEX event_log_transaction ON eventing.event_log USING btree (transaction_id, "position");
+CREATE INDEX fired_timers_fired_at ON eventing.fired_timers USING btree (fired_at);
+CREATE INDEX group_lanes_due ON eventing.group_lanes USING btree (consumer, priority, due) WHERE isfinite(due);
+CREATE INDEX group_rates_not_before ON eventing.group_rates USING btree (not_before);
+CREATE INDEX held_events_event ON eventing.held_events USING btree (event_id);
+CREATE INDEX held_subjects_due ON eventing.held_subjects USING btree (consumer, due);
+CREATE INDEX held_subjects_failed ON eventing.held_subjects USING btree (consumer, letter_id) WHERE (error IS NOT NULL);
+CREATE INDEX inbox_handled_at ON eventing.inbox USING btree (handled_at);
+CREATE INDEX job_results_cancelled ON eventing.job_results USING btree (consumer) WHERE is_new_cancellation;
+CREATE INDEX job_results_ended_at ON eventing.job_results USING btree (ended_at);
+CREATE INDEX jobs_due ON eventing.jobs USING btree (consumer, due, id) WHERE (key IS NULL);
+CREATE INDEX jobs_event ON eventing.jobs USING btree (event_id) WHERE (source IS NOT NULL);
+CREATE UNIQUE INDEX jobs_key ON eventing.jobs USING btree (key, service) WHERE (key IS NOT NULL);
+CREATE INDEX jobs_lane ON eventing.jobs USING btree (consumer, priority, group_key, due, id) WHERE (priority IS NOT NULL);
+CREATE INDEX jobs_timers_due ON eventing.jobs USING btree (consumer, due, id) WHERE (key IS NOT NULL);
+CREATE INDEX jobs_timers_subject ON eventing.jobs USING btree (subject) WHERE (key IS NOT NULL);
+CREATE INDEX jobs_turn ON eventing.jobs USING btree (consumer, group_key) WHERE (turn IS NOT NULL);
+CREATE INDEX lanes_due ON eventing.lanes USING btree (consumer, priority, due) WHERE isfinite(due);
+CREATE INDEX letter_errors_redriven_at ON eventing.letter_errors USING btree (redriven_at);
+CREATE INDEX operations_at ON eventing.operations USING btree (at, id);
+CREATE INDEX operations_event_id ON eventing.operations USING btree (event_id);
+CREATE INDEX refused_events_subject ON eventing.refused_events USING btree (service, subject, "position");
+CREATE INDEX refused_subjects_due ON eventing.refused_subjects USING btree (service, due);
+CREATE INDEX replays_open ON eventing.replays USING btree (service, consumer, created_at, id) WHERE (outcome IS NULL);
+CREATE INDEX saga_events_stored_at ON eventing.saga_events USING btree (stored_at);
+CREATE INDEX sagas_ended_at ON eventing.sagas USING btree (ended_at) WHERE (ended_at IS NOT NULL);
+CREATE INDEX sagas_not_started ON eventing.sagas USING btree (since) WHERE (started_at IS NULL);
+CREATE INDEX sagas_step ON eventing.sagas USING btree (consumer, step, since, subject) WHERE (step <> ''::text);
+CREATE INDEX samples_at ON eventing.samples USING btree (at);
+CREATE INDEX timers_due ON eventing.timers USING btree (service, due);
+CREATE INDEX timers_subject ON eventing.timers USING btree (subject);
+CREATE INDEX archive_archived_at ON public.archive USING brin (archived_at) WITH (autosummarize='on');
+CREATE INDEX archive_subject ON public.archive USING btree (subject, "position");
+CREATE INDEX archive_time ON public.archive USING btree ("time", "position");
+CREATE INDEX archive_type ON public.archive USING btree (type, "position");
+CREATE INDEX replays_open ON public.replays USING btree (id) WHERE (status = ANY (ARRAY['waiting'::text, 'running'::text]));
+CREATE TRIGGER check_positions BEFORE INSERT ON eventing.event_log FOR EACH STATEMENT WHEN ((current_setting('eventing.positions'::text, true) IS DISTINCT FROM 'checked'::text)) EXECUTE FUNCTION eventing.check_positions();
+CREATE TRIGGER forward_lane BEFORE INSERT ON eventing.lanes FOR EACH ROW WHEN (((new.priority >= 0) AND (new.due <> '1970-01-01 00:00:00+00'::timestamp with time zone))) EXECUTE FUNCTION eventing.forward_lane();
+CREATE TRIGGER keep_refused BEFORE DELETE ON eventing.event_log FOR EACH ROW EXECUTE FUNCTION eventing.keep_refused();
+CREATE CONSTRAINT TRIGGER on_timer_request AFTER INSERT ON eventing.timer_requests DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN ((new.id <> '00000000-0000-0000-0000-000000000000'::uuid)) EXECUTE FUNCTION eventing.on_timer_request();
+ALTER TABLE ONLY eventing.saga_events
+    ADD CONSTRAINT saga_events_consumer_subject_fkey FOREIGN KEY (consumer, subject) REFERENCES eventing.sagas(consumer, subject) ON DELETE CASCADE;
+GRANT SELECT ON TABLE public.ordermill_origin TO PUBLIC;
+\connect ordermill_gateway
+
+-- Dumped from database version 18.6
+-- Dumped by pg_dump version 18.6
+
+SET statement_timeout = 0;
+SET lock_timeout = 0;
+SET idle_in_transaction_session_timeout = 0;
+SET client_encoding = 'UTF8';
+SET standard_conforming_strings = on;
+SELECT pg_catalog.set_config('search_path', '', false);
+SET check_function_bodies = false;
+SET xmloption = content;
+SET client_min_messages = warning;
+SET row_security = off;
+CREATE SCHEMA eventing;
+CREATE TYPE eventing.claim_request AS (
+	claim uuid,
+	lease_ms double precision,
+	max_jobs integer,
+	max_bytes integer,
+	since timestamp with time zone,
+	since_id text
+);
+CREATE TYPE eventing.claimed_job AS (
+	key text,
+	id text,
+	due timestamp with time zone,
+	rounds integer,
+	state text,
+	first_failed_at timestamp with time zone,
+	was_claimed boolean,
+	body text,
+	envelope text
+);
+CREATE TYPE eventing.held_job AS (
+	key text,
+	id text,
+	claim uuid,
+	error text
+);
+CREATE TYPE eventing.job_change AS (
+	key text,
+	id text,
+	claim uuid,
+	rounds integer,
+	new_rounds integer,
+	error text,
+	clears_error boolean,
+	state text,
+	ends_any_claim boolean,
+	new_claim uuid,
+	lease_ms double precision,
+	delay_ms double precision,
+	is_held boolean,
+	letter_id uuid
+);
+CREATE TYPE eventing.start_report AS (
+	group_key text,
+	turn uuid,
+	ago_ms double precision
+);
+CREATE TYPE eventing.lane_request AS (
+	consumer text,
+	is_timers boolean,
+	claim uuid,
+	lease_ms double precision,
+	max_jobs integer,
+	max_bytes integer,
+	max_per_turn integer,
+	max_per_subject integer,
+	busy_subjects text[],
+	max_running integer,
+	spacing_ms double precision,
+	reports_starts boolean,
+	has_unique_ids boolean,
+	freed_groups text[],
+	returned_groups text[],
+	starts eventing.start_report[]
+);
+CREATE TYPE eventing.reader AS (
+	consumer text,
+	only_types text[],
+	except_types text[],
+	only_redriven_runs boolean
+);
+CREATE FUNCTION eventing.add_event_to_inbox(of_consumer text, of_instance text, of_source text, of_id text, time_ms double precision, of_tries integer, skips_cancelled boolean) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET lock_timeout TO '250ms'
+    AS $$
+declare
+  -- An assignment is cheaper than PERFORM, which starts a query.
+  locked text := pg_advisory_xact_lock_shared(1868000006, hashtext(of_instance));
+begin
+  if skips_cancelled and eventing.is_cancelled(of_consumer, of_source, of_id) then
+    return false;
+  end if;
+  insert into eventing.inbox (service, source, id, event_time, tries)
+  values (of_consumer, of_source, of_id, to_timestamp(time_ms / 1000), of_tries) on conflict do nothing;
+  return found;
+end $$;
+CREATE FUNCTION eventing.add_to_inbox(of_consumer text, of_instance text, records json) RETURNS TABLE(added_source text, added_id text)
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET lock_timeout TO '250ms'
+    SET plan_cache_mode TO 'force_generic_plan'
+    AS $$
+begin
+  perform pg_advisory_xact_lock_shared(1868000006, hashtext(of_instance));
+  return query
+    insert into eventing.inbox (service, source, id, event_time, tries)
+    select of_consumer, source, id, to_timestamp(time / 1000), tries
+    from json_to_recordset(records) as record (source text, id text, time float8, tries integer) order by source, id
+    on conflict do nothing returning source, id;
+end $$;
+
+
+SET default_tablespace = '';
+
+SET default_table_access_method = heap;
+CREATE TABLE eventing.timer_requests (
+    key text NOT NULL,
+    service text NOT NULL,
+    id uuid NOT NULL,
+    consumer text,
+    due timestamp with time zone NOT NULL,
+    type text NOT NULL,
+    subject text NOT NULL,
+    data jsonb,
+    metadata jsonb,
+    body bytea,
+    envelope text
+);
+CREATE FUNCTION eventing.apply_timer_request(timer eventing.timer_requests) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  named_id uuid;
+begin
+  delete from eventing.timer_requests where key = timer.key and service = timer.service and id = timer.id;
+  if not found then
+    return;
+  end if;
+
+  perform eventing.take_timer_key(timer.service, timer.key, false, false);
+  perform from eventing.timers
+  where key = timer.key and coalesce(service = timer.service, false)
+    and isfinite(due) and (claimed_until is null or starts_with(metadata ->> '_under', claim::text));
+  if found then
+    return;
+  end if;
+  named_id := eventing.lock_named_timer(timer.service, timer.key);
+  perform from eventing.jobs
+  where id = named_id and (claimed_until is null or starts_with(envelope::json ->> 'under', claim::text) or strpos(envelope, '"repeat":{') > 0);
+  if found then
+    return;
+  end if;
+
+  if timer.consumer is null then
+    perform eventing.write_default_timer(timer, true);
+  else
+    perform eventing.write_named_timer(timer, true);
+  end if;
+end $$;
+CREATE FUNCTION eventing.body_of_run(body bytea, run_id uuid, planned_time text) RETURNS bytea
+    LANGUAGE sql STABLE
+    AS $$
+  select convert_to(
+    regexp_replace(
+      regexp_replace(convert_from(body, 'UTF8'), '(?<=[{,]"id":")[^"]*', run_id::text),
+      '(?<=[{,]"time":")[^"]*', planned_time),
+    'UTF8')
+$$;
+CREATE FUNCTION eventing.cancel_timer(of_service text, of_key text) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+declare
+  was_requested boolean := eventing.withdraw_timer_requests(of_service, of_key);
+  was_deleted boolean := eventing.take_timer_key(of_service, of_key, true, true);
+begin
+  return was_requested or was_deleted;
+end $$;
+CREATE FUNCTION eventing.check_positions() RETURNS trigger
+    LANGUAGE plpgsql SECURITY DEFINER
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+begin
+  perform eventing.repair_positions();
+  perform set_config('eventing.positions', 'checked', false);
+  return null;
+end $$;
+CREATE FUNCTION eventing.claim_events(reader eventing.reader, request eventing.claim_request) RETURNS SETOF eventing.claimed_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  since_id uuid := request.since_id;
+  job record;
+  claimed_ids uuid[];
+  bytes bigint := 0;
+begin
+  for job in
+    select id, due, rounds, postponed, first_failed_at, claimed_until, body, envelope from eventing.jobs
+    where consumer = reader.consumer and key is null and (due, id) >= (request.since, since_id) and due <= now()
+      and (claimed_until is null or claimed_until < now())
+      and (reader.only_redriven_runs is null or (type = subject and service is null))
+    order by due, id limit request.max_jobs for update skip locked
+  loop
+    return next row(job.id::text, job.id::text, job.due, job.rounds, job.postponed, job.first_failed_at, job.claimed_until is not null,
+      encode(job.body, 'base64'), job.envelope);
+    claimed_ids := claimed_ids || job.id;
+    bytes := bytes + octet_length(job.body);
+    exit when bytes >= request.max_bytes;
+  end loop;
+
+  update eventing.jobs set claim = request.claim, claimed_until = now() + request.lease_ms * interval '1 ms' where id = any (claimed_ids);
+
+  return next eventing.next_due_at((
+    select due from eventing.jobs
+    where consumer = reader.consumer and key is null and due > now() and due < now() + interval '2 s'
+    order by due limit 1));
+end $$;
+CREATE FUNCTION eventing.claim_from_lanes(of_consumer text, of_priorities integer[], woken text[], new_claim uuid, claim_ms double precision, most integer, most_bytes integer, per_turn integer, most_running integer, spacing_ms double precision) RETURNS text
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+declare
+  request eventing.lane_request;
+  result text;
+begin
+  request.consumer := of_consumer;
+  request.is_timers := 10 = any (of_priorities);
+  request.claim := new_claim;
+  request.lease_ms := claim_ms;
+  request.max_jobs := most;
+  request.max_bytes := most_bytes;
+  request.max_per_turn := per_turn;
+  request.max_per_subject := most;
+  request.busy_subjects := '{}';
+  request.max_running := most_running;
+  request.spacing_ms := claim_from_lanes.spacing_ms;
+  request.reports_starts := false;
+  request.has_unique_ids := false;
+  request.freed_groups := '{}';
+  request.returned_groups := woken;
+  request.starts := '{}';
+  result := eventing.claim_lanes(request);
+  insert into eventing.lanes (consumer, group_key, priority, due) values (of_consumer, '', of_priorities[1], 'epoch') on conflict do nothing;
+  return result;
+end $$;
+CREATE FUNCTION eventing.claim_lanes(request eventing.lane_request) RETURNS text
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_bitmapscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  cursors eventing.lane_cursors := eventing.lock_lanes(request.consumer, '{}');
+  moment timestamptz := cursors.locked_at;
+  is_limited boolean := request.max_running is not null or request.spacing_ms is not null;
+  of_priority smallint;
+  lane eventing.group_lanes;
+  obstacle record;
+  taken record;
+  -- The jobs of all turns are claimed by one update at the end, which is much cheaper than one for each.
+  claimed_rows tid[] := '{}';
+  claimed_ids uuid[] := '{}';
+  claimed_turns uuid[] := '{}';
+  reclaimed_ids uuid[] := '{}';
+  claimed_subjects text[] := '{}';
+  claimed_events bigint[] := '{}';
+  turns_by_id jsonb;
+  bytes bigint := 0;
+  idle_visits integer := 0;
+  has_yielded boolean := false;
+  skipping_lanes integer := 0;
+  has_more boolean := false;
+begin
+  perform eventing.record_starts(request, moment);
+  perform eventing.wake_lanes(request, cursors.priorities, moment);
+
+  <<priorities>>
+  foreach of_priority in array cursors.priorities loop
+    continue when (of_priority = 10) <> request.is_timers;
+    loop
+      has_more := cardinality(claimed_ids) >= request.max_jobs or bytes >= request.max_bytes or idle_visits >= 1000;
+      exit priorities when has_more;
+
+      moment := greatest(clock_timestamp(), moment + interval '1 microsecond');
+      select * into lane from eventing.group_lanes
+      where consumer = request.consumer and priority = of_priority and isfinite(due) and due between cursors.reached[of_priority] and moment
+      order by due limit 1;
+      cursors.reached[of_priority] := coalesce(lane.due, moment);
+      exit when not found;
+
+      -- A lane that this claim has visited already is up to date, and lists jobs whose rows are not claimed yet.
+      if lane.written_at <= cursors.locked_at and lane.running <> '{}' then
+        lane := eventing.refresh_lane(lane, moment);
+      end if;
+
+      if is_limited then
+        obstacle := eventing.find_obstacle(request, cursors, lane, moment);
+        if obstacle.until is not null then
+          has_yielded := has_yielded or obstacle.is_rival;
+          idle_visits := idle_visits + 1;
+          lane.due := obstacle.until;
+          lane.waits_for := 'limit';
+          perform eventing.store_lane(lane, moment);
+          continue;
+        end if;
+      end if;
+
+      taken := eventing.take_turn(request, lane, moment,
+        least(request.max_per_turn, request.max_jobs - cardinality(claimed_ids)), request.max_bytes - bytes, claimed_ids, claimed_subjects, claimed_events,
+        skipping_lanes);
+      if taken.skipped > 0 then
+        skipping_lanes := skipping_lanes + 1;
+      end if;
+      if taken.ids = '{}' then
+        idle_visits := idle_visits + 1;
+        continue;
+      end if;
+      claimed_rows := claimed_rows || taken.row_ids;
+      claimed_ids := claimed_ids || taken.ids;
+      claimed_turns := claimed_turns || array_fill(taken.ids[1], array[cardinality(taken.ids)]);
+      reclaimed_ids := reclaimed_ids || taken.reclaimed_ids;
+      claimed_subjects := claimed_subjects || taken.subjects;
+      claimed_events := claimed_events || taken.events;
+      bytes := bytes + taken.bytes;
+      if request.spacing_ms is not null then
+        perform eventing.reserve_start(request, lane.group_key, taken.ids[1], moment);
+      end if;
+    end loop;
+  end loop;
+
+  turns_by_id := jsonb_object(claimed_ids::text[], claimed_turns::text[]);
+  -- A row that was changed or locked meanwhile is not claimed, and its lane finds it again when the claim would have expired.
+  update eventing.jobs
+  set claim = request.claim, claimed_until = moment + request.lease_ms * interval '1 ms', turn = (turns_by_id ->> id::text)::uuid
+  where ctid = any (array(select ctid from eventing.jobs where ctid = any (claimed_rows) for update skip locked));
+
+  update eventing.lane_cursors set reached = cursors.reached where consumer = cursors.consumer and version = cursors.version;
+  return json_build_object('claimed', claimed_ids, 'reclaimed', reclaimed_ids, 'hasYielded', has_yielded, 'hasSkipped', skipping_lanes > 0,
+    'nextMs', case when has_more then 0
+      else ceil(extract(epoch from eventing.first_due_lanes(request.consumer, request.is_timers) - clock_timestamp()) * 1000) end);
+end $$;
+CREATE FUNCTION eventing.claim_named_timers(reader eventing.reader, request eventing.claim_request) RETURNS SETOF eventing.claimed_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  since_id uuid := request.since_id;
+  timer record;
+  claimed_ids uuid[];
+  bytes bigint := 0;
+begin
+  for timer in
+    select key, id, due, rounds, postponed, first_failed_at, claimed_until, body, envelope from eventing.jobs
+    where consumer = reader.consumer and key is not null and (due, id) >= (request.since, since_id) and due <= now()
+      and (claimed_until is null or claimed_until < now())
+    order by due, id limit request.max_jobs for update skip locked
+  loop
+    return next row(timer.key, timer.id::text, timer.due, timer.rounds, timer.postponed, timer.first_failed_at, timer.claimed_until is not null,
+      encode(timer.body, 'base64'), timer.envelope);
+    claimed_ids := claimed_ids || timer.id;
+    bytes := bytes + octet_length(timer.body);
+    exit when bytes >= request.max_bytes;
+  end loop;
+
+  update eventing.jobs set claim = request.claim, claimed_until = now() + request.lease_ms * interval '1 ms' where id = any (claimed_ids);
+
+  return next eventing.next_due_at((
+    select due from eventing.jobs
+    where consumer = reader.consumer and key is not null and due > now() and due < now() + interval '2 s'
+    order by due limit 1));
+end $$;
+CREATE FUNCTION eventing.claim_ordered(reader eventing.reader, request eventing.claim_request) RETURNS SETOF eventing.claimed_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  held record;
+  event record;
+  bytes bigint := 0;
+begin
+  for held in
+    select id, head, due, rounds, postponed, first_failed_at, claim from eventing.held_subjects
+    where consumer = reader.consumer and due between request.since and now()
+    order by due limit request.max_jobs for update skip locked
+  loop
+    update eventing.held_subjects set claim = request.claim, due = now() + request.lease_ms * interval '1 ms' where id = held.id;
+    select body, envelope into event from eventing.held_events where subject_id = held.id and position = held.head;
+    return next row(held.id::text, held.head::text, held.due, held.rounds, held.postponed, held.first_failed_at, held.claim is not null,
+      encode(event.body, 'base64'), event.envelope);
+    bytes := bytes + coalesce(octet_length(event.body), 0);
+    exit when bytes >= request.max_bytes;
+  end loop;
+
+  return next eventing.next_due_at((
+    select due from eventing.held_subjects
+    where consumer = reader.consumer and due > now() and due < now() + interval '2 s'
+    order by due limit 1));
+end $$;
+CREATE FUNCTION eventing.claim_runs(reader eventing.reader, request eventing.claim_request) RETURNS SETOF eventing.claimed_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET jit TO 'off'
+    AS $$
+declare
+  schedule eventing.schedules;
+begin
+  for schedule in
+    select * from eventing.schedules
+    where consumer = reader.consumer and name = any (reader.only_types) and cardinality(runs) > 0 and coalesce(retry_at, runs[1]) <= now()
+      and (claimed_until is null or claimed_until < now())
+    order by coalesce(retry_at, runs[1]), name collate "C" limit request.max_jobs for update skip locked
+  loop
+    update eventing.schedules set claim = request.claim, claimed_until = now() + request.lease_ms * interval '1 ms'
+    where consumer = schedule.consumer and name = schedule.name;
+    return next row(schedule.name, (extract(epoch from schedule.runs[1]) * 1000)::bigint::text, coalesce(schedule.retry_at, schedule.runs[1]),
+      schedule.rounds, schedule.postponed, schedule.first_failed_at, schedule.claimed_until is not null, null::text, null::text);
+  end loop;
+
+  return next eventing.next_due_at((
+    select min(due) from eventing.schedules, coalesce(retry_at, runs[1], next_run) due
+    where consumer = reader.consumer and name = any (reader.only_types) and due > now() and due < now() + interval '2 s'));
+end $$;
+CREATE FUNCTION eventing.claim_timers(reader eventing.reader, request eventing.claim_request) RETURNS SETOF eventing.claimed_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  timer record;
+  bytes bigint := 0;
+begin
+  for timer in
+    select key, id, due, rounds, claimed_until, type, subject, data, metadata from eventing.timers
+    where service = reader.consumer and due between request.since and now() and (claimed_until is null or claimed_until < now())
+      and (reader.only_types is null or type = any (reader.only_types))
+      and (reader.except_types is null or type <> all (reader.except_types))
+    order by due limit request.max_jobs for update skip locked
+  loop
+    update eventing.timers set claim = request.claim, claimed_until = now() + request.lease_ms * interval '1 ms'
+    where key = timer.key and id = timer.id;
+    return next row(timer.key, timer.id::text, timer.due, timer.rounds, timer.metadata ->> '_postponed', null::timestamptz,
+      timer.claimed_until is not null, timer.data::text,
+      json_build_object('type', timer.type, 'subject', timer.subject, 'metadata', timer.metadata - '_postponed' - '_under')::text);
+    bytes := bytes + coalesce(octet_length(timer.data::text), 0);
+    exit when bytes >= request.max_bytes;
+  end loop;
+
+  return next eventing.next_due_at((
+    select due from eventing.timers
+    where service = reader.consumer and due > now() and due < now() + interval '2 s'
+      and (reader.only_types is null or type = any (reader.only_types))
+      and (reader.except_types is null or type <> all (reader.except_types))
+    order by due limit 1));
+end $$;
+CREATE FUNCTION eventing.defer_events(of_consumer text, changes eventing.job_change[]) RETURNS SETOF boolean
+    LANGUAGE sql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+  select eventing.defer_job(change) from unnest(changes) change
+$$;
+CREATE FUNCTION eventing.defer_job(change eventing.job_change) RETURNS boolean
+    LANGUAGE plpgsql
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  update eventing.jobs
+  set rounds = greatest(rounds, change.new_rounds),
+    error = case when not change.clears_error then coalesce(change.error, error) end,
+    postponed = case when rounds <= change.rounds then change.state else postponed end,
+    first_failed_at = coalesce(first_failed_at, case when change.error is not null then now() end)
+  where id = change.id::uuid and (claim = change.claim or rounds < change.new_rounds);
+  if not found then
+    return false;
+  end if;
+
+  update eventing.jobs
+  set claim = change.new_claim,
+    claimed_until = now() + change.lease_ms * interval '1 ms',
+    due = coalesce(now() + change.delay_ms * interval '1 ms', due),
+    turn = case when change.new_claim is not null then turn end
+  where id = change.id::uuid and (claim is null or claim = change.claim or change.ends_any_claim);
+  return found;
+end $$;
+CREATE FUNCTION eventing.defer_named_timers(of_consumer text, changes eventing.job_change[]) RETURNS SETOF boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  change eventing.job_change;
+begin
+  foreach change in array changes loop
+    perform from eventing.jobs where id = change.id::uuid for update skip locked;
+    if found then
+      return next eventing.defer_job(change);
+    else
+      return next false;
+    end if;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.defer_ordered(of_consumer text, changes eventing.job_change[]) RETURNS SETOF boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  change eventing.job_change;
+begin
+  perform eventing.lock_subjects(array(select key::uuid from unnest(changes)));
+  foreach change in array changes loop
+    update eventing.held_subjects
+    set rounds = greatest(rounds, change.new_rounds),
+      error = case when not change.clears_error then coalesce(change.error, error) end,
+      postponed = case when rounds <= change.rounds then change.state else postponed end,
+      first_failed_at = coalesce(first_failed_at, case when change.error is not null then now() end)
+    where id = change.key::uuid and (claim = change.claim or (rounds < change.new_rounds and head = change.id::bigint));
+    if not found then
+      return next false;
+      continue;
+    end if;
+
+    update eventing.held_subjects
+    set claim = change.new_claim,
+      due = case when change.is_held then 'infinity' else coalesce(now() + change.delay_ms * interval '1 ms', now()) end,
+      letter_id = change.letter_id
+    where id = change.key::uuid and (claim is null or claim = change.claim or change.ends_any_claim);
+    return next found;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.defer_runs(of_consumer text, changes eventing.job_change[]) RETURNS SETOF boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET jit TO 'off'
+    AS $$
+declare
+  change eventing.job_change;
+begin
+  perform eventing.lock_schedules(of_consumer, array(select key from unnest(changes)));
+  foreach change in array changes loop
+    update eventing.schedules
+    set rounds = greatest(rounds, change.new_rounds),
+      error = case when not change.clears_error then coalesce(change.error, error) end,
+      postponed = case when rounds <= change.rounds then change.state else postponed end,
+      first_failed_at = coalesce(first_failed_at, case when change.error is not null then now() end)
+    where consumer = of_consumer and name = change.key
+      and (claim = change.claim or (rounds < change.new_rounds and (extract(epoch from runs[1]) * 1000)::bigint = change.id::bigint));
+    if not found then
+      return next false;
+      continue;
+    end if;
+
+    update eventing.schedules
+    set claim = change.new_claim,
+      claimed_until = now() + change.lease_ms * interval '1 ms',
+      retry_at = coalesce(now() + change.delay_ms * interval '1 ms', retry_at)
+    where consumer = of_consumer and name = change.key and (claim is null or claim = change.claim or change.ends_any_claim);
+    return next found;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.defer_timers(of_consumer text, changes eventing.job_change[]) RETURNS SETOF boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  change eventing.job_change;
+  planned timestamptz;
+  new_metadata jsonb;
+  stored_rounds integer;
+begin
+  foreach change in array changes loop
+    select due + coalesce((select offset_ms from eventing.clock), 0) * interval '1 ms', metadata, rounds
+    into planned, new_metadata, stored_rounds from eventing.timers
+    where key = change.key and id = change.id::uuid and (claim = change.claim or rounds < change.new_rounds) for update skip locked;
+    if not found then
+      return next false;
+      continue;
+    end if;
+
+    -- Event-sourced services store no planned time, so it is saved before the column due changes.
+    new_metadata := jsonb_build_object('time', to_char(planned at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"')) || new_metadata;
+    if stored_rounds <= change.rounds then
+      new_metadata := (new_metadata - '_postponed') || jsonb_strip_nulls(jsonb_build_object('_postponed', change.state::jsonb));
+    end if;
+    update eventing.timers
+    set rounds = greatest(rounds, change.new_rounds),
+      error = case when not change.clears_error then coalesce(change.error, error) end,
+      metadata = new_metadata
+    where key = change.key and id = change.id::uuid;
+
+    update eventing.timers
+    set claim = change.new_claim,
+      claimed_until = now() + change.lease_ms * interval '1 ms',
+      due = case when change.is_held then 'infinity' else coalesce(now() + change.delay_ms * interval '1 ms', due) end
+    where key = change.key and id = change.id::uuid and (claim is null or claim = change.claim or change.ends_any_claim);
+    return next found;
+  end loop;
+end $$;
+CREATE TABLE eventing.jobs (
+    id uuid DEFAULT gen_random_uuid() NOT NULL,
+    consumer text NOT NULL,
+    due timestamp with time zone DEFAULT now() NOT NULL,
+    claim uuid,
+    claimed_until timestamp with time zone,
+    rounds integer DEFAULT 0 NOT NULL,
+    error text,
+    first_failed_at timestamp with time zone,
+    postponed text,
+    event_id text NOT NULL,
+    type text NOT NULL,
+    subject text NOT NULL,
+    body bytea NOT NULL,
+    envelope text NOT NULL,
+    service text,
+    key text,
+    priority smallint,
+    group_key text,
+    source text,
+    turn uuid
+);
+CREATE FUNCTION eventing.end_of_rate_limit(job eventing.jobs) RETURNS timestamp with time zone
+    LANGUAGE sql STABLE
+    AS $$
+  select nullif(not_before, 'infinity') from eventing.group_rates
+  where consumer = job.consumer and group_key = job.group_key order by written_at desc limit 1
+$$;
+CREATE FUNCTION eventing.envelope_under(envelope text, note text) RETURNS text
+    LANGUAGE sql IMMUTABLE
+    AS $_$
+  select regexp_replace(envelope, '(,"under":"[^"]*")?[}]$', '') || coalesce(',"under":"' || note || '"', '') || '}'
+$_$;
+CREATE FUNCTION eventing.find_default_timers(of_keys text[], of_ids text[]) RETURNS TABLE(timer_id text, timer_key text, timer_subject text, timer_claim uuid, is_repeating boolean)
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    SET plan_cache_mode TO 'force_generic_plan'
+    AS $$
+begin
+  return query
+    select wanted, key, subject, claim, false
+    from eventing.timers,
+      unnest(array[id::text, case when starts_with(metadata ->> '_under', claim::text) then split_part(metadata ->> '_under', ' ', 2) end]) wanted
+    where key = any (of_keys) and wanted = any (of_ids);
+end $$;
+CREATE FUNCTION eventing.find_named_timers(of_keys text[], of_ids text[]) RETURNS TABLE(timer_id text, timer_key text, timer_subject text, timer_claim uuid, is_repeating boolean)
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    SET plan_cache_mode TO 'force_generic_plan'
+    AS $$
+declare
+  row_ids uuid[] := eventing.find_timer_ids(of_keys);
+begin
+  return query
+    select wanted, key, subject, claim, wanted = id::text and strpos(envelope, '"repeat":{') > 0
+    from eventing.jobs,
+      unnest(array[id::text, case when starts_with(envelope::json ->> 'under', claim::text) then split_part(envelope::json ->> 'under', ' ', 2) end]) wanted
+    where id = any (row_ids) and wanted = any (of_ids);
+end $$;
+CREATE FUNCTION eventing.find_next_start(request eventing.lane_request, of_group text, running_turns uuid[], first_claim_ends timestamp with time zone, moment timestamp with time zone) RETURNS timestamp with time zone
+    LANGUAGE plpgsql
+    AS $$
+declare
+  spacing interval := request.spacing_ms * interval '1 ms';
+  rate eventing.group_rates;
+begin
+  select * into rate from eventing.group_rates where consumer = request.consumer and group_key = of_group order by written_at desc limit 1;
+  if rate.not_before = 'infinity' and rate.turn = any (running_turns) then
+    return first_claim_ends;
+  end if;
+
+  -- The turn has ended without a report, so it may have started just now. A late report corrects this.
+  if rate.not_before = 'infinity' then
+    perform eventing.store_rate(request.consumer, of_group, moment + spacing, rate.turn, moment);
+    return moment + spacing;
+  end if;
+
+  -- A deploy may have relaxed the limit since the row was written.
+  rate.not_before := least(rate.not_before, rate.written_at + spacing);
+  return case when rate.not_before > moment then rate.not_before end;
+end $$;
+CREATE TABLE eventing.group_lanes (
+    consumer text NOT NULL,
+    group_key text NOT NULL,
+    priority smallint NOT NULL,
+    written_at timestamp with time zone NOT NULL,
+    due timestamp with time zone NOT NULL,
+    waits_for text,
+    since timestamp with time zone NOT NULL,
+    since_id uuid DEFAULT '00000000-0000-0000-0000-000000000000'::uuid NOT NULL,
+    checked_at timestamp with time zone DEFAULT now() NOT NULL,
+    last_turn_at timestamp with time zone DEFAULT '-infinity'::timestamp with time zone NOT NULL,
+    running text[] DEFAULT '{}'::text[] NOT NULL,
+    turns uuid[] DEFAULT '{}'::uuid[] NOT NULL,
+    first_claim_ends timestamp with time zone
+);
+CREATE TABLE eventing.lane_cursors (
+    consumer text NOT NULL,
+    version bigint NOT NULL,
+    locked_at timestamp with time zone DEFAULT now() NOT NULL,
+    priorities smallint[] DEFAULT '{}'::smallint[] NOT NULL,
+    reached timestamp with time zone[] DEFAULT array_fill('-infinity'::timestamp with time zone, ARRAY[11], ARRAY[0]) NOT NULL
+);
+CREATE FUNCTION eventing.find_obstacle(request eventing.lane_request, cursors eventing.lane_cursors, lane eventing.group_lanes, moment timestamp with time zone, OUT until timestamp with time zone, OUT is_rival boolean) RETURNS record
+    LANGUAGE plpgsql
+    AS $$
+declare
+  other eventing.group_lanes;
+  turns uuid[] := lane.turns;
+  first_claim_ends timestamptz := lane.first_claim_ends;
+  own_last_turn timestamptz := lane.last_turn_at;
+  rival_last_turn timestamptz := '-infinity';
+  rival eventing.group_lanes;
+  urgent eventing.group_lanes;
+begin
+  is_rival := false;
+  if cardinality(cursors.priorities) > 1 then
+    for other in select * from eventing.lanes_of_group(lane.consumer, lane.group_key, array_remove(cursors.priorities, lane.priority)) loop
+      if other.written_at <= cursors.locked_at and other.running <> '{}' then
+        other := eventing.refresh_lane(other, moment);
+      end if;
+      turns := turns || other.turns;
+      first_claim_ends := least(first_claim_ends, other.first_claim_ends);
+      if (other.priority = 10) = (lane.priority = 10) then
+        own_last_turn := greatest(own_last_turn, other.last_turn_at);
+        if other.priority > lane.priority and (other.due <= moment or other.waits_for = 'limit') then
+          urgent := other;
+        end if;
+      else
+        rival_last_turn := greatest(rival_last_turn, other.last_turn_at);
+        -- A lane that has been due for longer has no worker with a free slot.
+        if other.due between moment - interval '3 s' and moment or (other.due > moment and other.waits_for = 'limit') then
+          rival := other;
+        end if;
+      end if;
+    end loop;
+  end if;
+
+  -- A slow claim may have read that time a while ago, and a lane that is stored with a past time could lie behind the cursor forever.
+  first_claim_ends := greatest(first_claim_ends, moment + interval '100 ms');
+  if request.spacing_ms is not null then
+    until := eventing.find_next_start(request, lane.group_key, turns, first_claim_ends, moment);
+  end if;
+  if until is null and cardinality(turns) >= request.max_running then
+    until := first_claim_ends;
+  end if;
+  if until is not null then
+    return;
+  end if;
+
+  -- The group has room, which goes to its more urgent jobs first. Timers and events take turns for the last of it, and timers begin.
+  if rival.due is not null and (request.spacing_ms is not null or cardinality(turns) = request.max_running - 1) then
+    is_rival := rival_last_turn < own_last_turn or (rival_last_turn = own_last_turn and rival.priority = 10);
+  end if;
+  if is_rival then
+    urgent := rival;
+  end if;
+  if urgent.due > moment then
+    urgent.due := moment;
+    perform eventing.store_lane(urgent, moment);
+  end if;
+  if urgent.due is not null then
+    until := moment + interval '50 ms';
+  end if;
+end $$;
+CREATE FUNCTION eventing.find_timer_ids(of_keys text[]) RETURNS uuid[]
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_sort TO 'off'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    SET plan_cache_mode TO 'force_generic_plan'
+    AS $$
+begin
+  return array(select id from eventing.jobs where key = any (of_keys) order by key);
+end $$;
+CREATE FUNCTION eventing.find_unsorted(of_consumer text, is_timers boolean, since timestamp with time zone, since_id uuid) RETURNS TABLE(job_id uuid, job_due timestamp with time zone, job_body text, job_envelope text)
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_bitmapscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  max_passed constant integer := 10000;
+  max_jobs constant integer := 500;
+  max_bytes constant integer := 4 * 1024 * 1024;
+  job record;
+  jobs integer := 0;
+  bytes bigint := 0;
+begin
+  for job in
+    select * from (
+      select *, row_number() over () = max_passed as is_last from (
+        (select id, due, priority, body, envelope from eventing.jobs
+         where not is_timers and consumer = of_consumer and key is null and (due, id) >= (since, since_id) and due <= now()
+         order by due, id limit max_passed)
+        union all
+        (select id, due, priority, body, envelope from eventing.jobs
+         where is_timers and consumer = of_consumer and key is not null and (due, id) >= (since, since_id) and due <= now()
+         order by due, id limit max_passed)) ahead) numbered
+    where priority is null or is_last
+  loop
+    if job.priority is null then
+      return query values (job.id, job.due, encode(job.body, 'base64'), job.envelope);
+      jobs := jobs + 1;
+      bytes := bytes + octet_length(job.body);
+    end if;
+    if job.is_last or jobs >= max_jobs or bytes >= max_bytes then
+      return query values (job.id, job.due, null::text, null::text);
+      return;
+    end if;
+  end loop;
+  return query values (null::uuid, eventing.first_due_unsorted(of_consumer, is_timers, now() + interval '1 microsecond'), null::text, null::text);
+end $$;
+CREATE FUNCTION eventing.finish_events(of_consumer text, held eventing.held_job[]) RETURNS SETOF eventing.held_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  same_claim record;
+begin
+  for same_claim in select claim, array_agg(id::uuid) as ids from unnest(held) group by claim loop
+    return query
+      delete from eventing.jobs where id = any (same_claim.ids) and claim = same_claim.claim
+      returning id::text, id::text, claim, null::text;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.finish_named_timers(of_consumer text, held eventing.held_job[]) RETURNS SETOF eventing.held_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+  timer record;
+begin
+  foreach job in array held loop
+    delete from eventing.jobs
+    where id = (select id from eventing.jobs where id = job.id::uuid and claim = job.claim for update skip locked)
+    returning subject, id, consumer, key, type into timer;
+    continue when not found;
+
+    insert into eventing.fired_timers (subject, id, consumer, key, type)
+    values (timer.subject, timer.id, timer.consumer, timer.key, timer.type) on conflict do nothing;
+    return next job;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.finish_ordered(of_consumer text, held eventing.held_job[]) RETURNS SETOF eventing.held_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+  finished_position bigint;
+begin
+  perform eventing.lock_subjects(array(select key::uuid from unnest(held)));
+  foreach job in array held loop
+    update eventing.held_subjects
+    set head = head + 1, due = now(), claim = null, rounds = 0, error = null, first_failed_at = null, letter_id = null, postponed = null
+    where id = job.key::uuid and claim = job.claim and head < tail
+    returning head - 1 into finished_position;
+    if not found then
+      delete from eventing.held_subjects where id = job.key::uuid and claim = job.claim returning head into finished_position;
+    end if;
+    continue when not found;
+
+    delete from eventing.held_events where subject_id = job.key::uuid and position = finished_position;
+    return next job;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.finish_runs(of_consumer text, held eventing.held_job[]) RETURNS SETOF eventing.held_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+begin
+  perform eventing.lock_schedules(of_consumer, array(select key from unnest(held)));
+  foreach job in array held loop
+    update eventing.schedules
+    set claim = null, claimed_until = null, retry_at = null, runs = runs[2:], rounds = 0, error = null, first_failed_at = null, postponed = null,
+      last_run = runs[1], last_ended_at = now(), last_error = left(job.error, 2000)
+    where consumer = of_consumer and name = job.key and claim = job.claim;
+    if found then
+      return next job;
+    end if;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.fire_default_timer(of_key text, of_id uuid, of_subject text, of_claim uuid, may_be_replaced boolean) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  timer record;
+begin
+  delete from eventing.timers where key = of_key and coalesce(id = of_id, false) returning service, type into timer;
+  if found then
+    insert into eventing.fired_timers (subject, id, consumer, key, type)
+    values (of_subject, of_id, timer.service, of_key, timer.type) on conflict do nothing;
+    return true;
+  end if;
+  if may_be_replaced then
+    -- No later step settles a timer of the default consumer, so its successor is released here.
+    update eventing.timers set claim = null, claimed_until = null where key = of_key and claim = of_claim and claimed_until is not null;
+    if found then
+      return true;
+    end if;
+  end if;
+  return exists (select from eventing.fired_timers where subject = of_subject and id = of_id);
+end $$;
+CREATE FUNCTION eventing.fire_named_timer(of_key text, of_id uuid, of_subject text, of_claim uuid, may_be_replaced boolean, keeps_row boolean) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  timer record;
+  row_ids uuid[];
+begin
+  if keeps_row then
+    select consumer, type into timer from eventing.jobs where id = of_id for update;
+  else
+    delete from eventing.jobs where id = of_id returning consumer, type into timer;
+  end if;
+  if found then
+    insert into eventing.fired_timers (subject, id, consumer, key, type)
+    values (of_subject, of_id, timer.consumer, of_key, timer.type) on conflict do nothing;
+    return true;
+  end if;
+  if may_be_replaced then
+    row_ids := eventing.find_timer_ids(array[of_key]);
+    if exists (select from eventing.jobs where id = any (row_ids) and claim = of_claim and claimed_until is not null) then
+      -- From now on, find_named_timers no longer finds the timer that has fired.
+      update eventing.jobs set envelope = replace(envelope, ' ' || of_id::text, '')
+      where id = any (row_ids) and strpos(envelope, ' ' || of_id::text) > 0;
+      return true;
+    end if;
+  end if;
+  return exists (select from eventing.fired_timers where subject = of_subject and id = of_id);
+end $$;
+CREATE FUNCTION eventing.first_due_events(reader eventing.reader, since timestamp with time zone) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select due from eventing.jobs
+    where consumer = reader.consumer and key is null and due >= since and due < now() + interval '2 s'
+      and (claimed_until is null or claimed_until < now())
+      and (reader.only_redriven_runs is null or (type = subject and service is null))
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.first_due_lanes(of_consumer text, is_timers boolean) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_bitmapscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  cursors eventing.lane_cursors;
+begin
+  select * into cursors from eventing.lane_cursors where consumer = of_consumer order by version desc limit 1;
+  return (
+    select min(lane.due) from unnest(cursors.priorities) wanted, lateral (
+      select due from eventing.group_lanes
+      where consumer = of_consumer and priority = wanted and isfinite(due)
+        and due >= least(cursors.reached[wanted], now()) and due < now() + interval '2 s'
+      order by due limit 1) lane
+    where (wanted = 10) = is_timers);
+end $$;
+CREATE FUNCTION eventing.first_due_named_timers(reader eventing.reader, since timestamp with time zone) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select due from eventing.jobs
+    where consumer = reader.consumer and key is not null and due >= since and due < now() + interval '2 s'
+      and (claimed_until is null or claimed_until < now())
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.first_due_ordered(reader eventing.reader, since timestamp with time zone) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select due from eventing.held_subjects
+    where consumer = reader.consumer and due >= since and due < now() + interval '2 s'
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.first_due_runs(reader eventing.reader, since timestamp with time zone) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select min(due) from eventing.schedules, coalesce(retry_at, runs[1], next_run) due
+    where consumer = reader.consumer and name = any (reader.only_types) and due < now() + interval '2 s'
+      and (claimed_until is null or claimed_until < now()));
+end $$;
+CREATE FUNCTION eventing.first_due_timers(reader eventing.reader, since timestamp with time zone) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select due from eventing.timers
+    where service = reader.consumer and due >= since and due < now() + interval '2 s' and (claimed_until is null or claimed_until < now())
+      and (reader.only_types is null or type = any (reader.only_types))
+      and (reader.except_types is null or type <> all (reader.except_types))
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.first_due_unsorted(of_consumer text, is_timers boolean, since timestamp with time zone) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_bitmapscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  if is_timers then
+    return (
+      select due from eventing.jobs
+      where consumer = of_consumer and key is not null and priority is null and due >= since and due < now() + interval '2 s'
+      order by due limit 1);
+  end if;
+  return (
+    select due from eventing.jobs
+    where consumer = of_consumer and key is null and priority is null and due >= since and due < now() + interval '2 s'
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.forget_failed_job(of_source text, of_id text, of_type text) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    SET plan_cache_mode TO 'force_generic_plan'
+    AS $$
+begin
+  if not (has_table_privilege('eventing.job_results', 'delete') and has_table_privilege('eventing.consumers', 'select')) then
+    return false;
+  end if;
+  delete from eventing.job_results
+  where event_id = of_id and source = of_source and state = 'failed'
+    and (select eventing.matches_patterns(patterns, of_type) from eventing.consumers where consumer = job_results.consumer);
+  return found;
+end $$;
+CREATE FUNCTION eventing.forward_lane() RETURNS trigger
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+begin
+  perform eventing.open_lanes(new.consumer, array[new.group_key], array[new.priority], array[new.due]);
+  return null;
+end $$;
+CREATE FUNCTION eventing.has_attributes(body bytea, attributes jsonb) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+begin
+  begin
+    return convert_from(body, 'UTF8')::jsonb @> attributes;
+  exception when data_exception then
+    return regexp_replace(convert_from(body, 'UTF8'), '(' || repeat(chr(92), 2) || 'u)(0000|[dD][89a-fA-F]..)', chr(92) || '1fffd', 'g')::jsonb
+      @> attributes;
+  end;
+exception when data_exception or statement_too_complex then
+  return false;
+end $$;
+CREATE FUNCTION eventing.has_open_events(of_consumer text, is_paused boolean, max_rounds integer) RETURNS boolean
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return exists (
+    select from eventing.jobs
+    where consumer = of_consumer and key is null and isfinite(due) and (
+      claimed_until > now()
+      or (not is_paused and due <= now())
+      or (not is_paused and error is not null and (max_rounds is null or rounds between 1 and max_rounds))));
+end $$;
+CREATE FUNCTION eventing.has_open_named_timers(of_consumer text, is_paused boolean, max_rounds integer) RETURNS boolean
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return exists (
+    select from eventing.jobs
+    where consumer = of_consumer and key is not null and isfinite(due)
+      and (claimed_until > now() or (not is_paused and (due <= now() or error is not null))));
+end $$;
+CREATE FUNCTION eventing.has_open_ordered(of_consumer text, is_paused boolean, max_rounds integer) RETURNS boolean
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return exists (
+    select from eventing.held_subjects
+    where consumer = of_consumer and isfinite(due)
+      and ((claim is not null and due > now()) or (not is_paused and (due <= now() or error is not null))));
+end $$;
+CREATE FUNCTION eventing.has_open_runs(of_consumer text, is_paused boolean, max_rounds integer) RETURNS boolean
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET jit TO 'off'
+    AS $$
+begin
+  return exists (
+    select from eventing.schedules, coalesce(retry_at, runs[1], next_run) due
+    where consumer = of_consumer and isfinite(due) and eventing.is_declared(schedules)
+      and (claimed_until > now() or (not is_paused and (due <= now() or error is not null))));
+end $$;
+CREATE FUNCTION eventing.has_open_timers(of_consumer text, is_paused boolean, max_rounds integer) RETURNS boolean
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return eventing.is_handled_live(of_consumer) and exists (
+    select from eventing.timers
+    where service = of_consumer and isfinite(due) and (
+      claimed_until > now()
+      or (not is_paused and due <= now())
+      or (not is_paused and error is not null and rounds between 1 and max_rounds)));
+end $$;
+CREATE FUNCTION eventing.is_cancelled(of_consumer text, of_source text, of_id text) RETURNS boolean
+    LANGUAGE plpgsql STABLE
+    SET enable_seqscan TO 'off'
+    AS $$
+declare
+  known_state text;
+begin
+  select state into known_state from eventing.job_results where event_id = of_id and source = of_source and consumer = of_consumer;
+  return known_state is not distinct from 'cancelled';
+end $$;
+CREATE TABLE eventing.schedules (
+    consumer text NOT NULL,
+    name text NOT NULL,
+    service text NOT NULL,
+    pattern text NOT NULL,
+    time_zone text NOT NULL,
+    missed text NOT NULL,
+    declared_at timestamp with time zone DEFAULT now() NOT NULL,
+    next_run timestamp with time zone NOT NULL,
+    runs timestamp with time zone[] DEFAULT '{}'::timestamp with time zone[] NOT NULL,
+    claim uuid,
+    claimed_until timestamp with time zone,
+    retry_at timestamp with time zone,
+    postponed text,
+    rounds integer DEFAULT 0 NOT NULL,
+    error text,
+    first_failed_at timestamp with time zone,
+    last_run timestamp with time zone,
+    last_ended_at timestamp with time zone,
+    last_error text
+);
+CREATE FUNCTION eventing.is_declared(schedule eventing.schedules) RETURNS boolean
+    LANGUAGE sql STABLE
+    AS $$
+  select exists (
+    select from eventing.instances where schedules -> schedule.consumer @> to_jsonb(schedule.name) and seen_at > now() - interval '30 s')
+$$;
+CREATE FUNCTION eventing.is_handled_live(of_consumer text) RETURNS boolean
+    LANGUAGE sql STABLE
+    AS $$
+  select exists (select from eventing.instances where consumers -> of_consumer <> '[]' and seen_at > now() - interval '30 s')
+$$;
+CREATE FUNCTION eventing.is_request_trigger_on() RETURNS boolean
+    LANGUAGE plpgsql STABLE
+    AS $$
+begin
+  return exists (
+    select from pg_trigger
+    where tgrelid = 'eventing.timer_requests'::regclass and tgname = 'on_timer_request'
+      and tgenabled::text in ('A', case current_setting('session_replication_role') when 'replica' then 'R' else 'O' end));
+end $$;
+CREATE FUNCTION eventing.keep_refused() RETURNS trigger
+    LANGUAGE plpgsql SECURITY DEFINER
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+begin
+  if exists (select from eventing.refused_events where position = old.position) then
+    return null;
+  end if;
+  return old;
+end $$;
+CREATE FUNCTION eventing.lanes_of_group(of_consumer text, of_group text, priorities smallint[]) RETURNS SETOF eventing.group_lanes
+    LANGUAGE sql STABLE
+    AS $$
+  select lane.* from unnest(priorities) wanted, lateral (
+    select * from eventing.group_lanes where consumer = of_consumer and group_key = of_group and priority = wanted
+    order by written_at desc limit 1) lane
+$$;
+CREATE FUNCTION eventing.lock_lanes(of_consumer text, new_priorities smallint[]) RETURNS eventing.lane_cursors
+    LANGUAGE plpgsql
+    AS $$
+declare
+  cursors eventing.lane_cursors;
+begin
+  perform pg_advisory_xact_lock(1868000007, hashtext(of_consumer));
+  select * into cursors from eventing.lane_cursors where consumer = of_consumer order by version desc limit 1;
+  if not found then
+    -- Version 0 stays, so that a statement which cannot see these rows yet fails here too.
+    insert into eventing.lane_cursors (consumer, version) values (of_consumer, 0), (of_consumer, 1) on conflict do nothing;
+    select * into cursors from eventing.lane_cursors where consumer = of_consumer and version = 1;
+  end if;
+
+  -- The server's clock was set back, or a failover has brought another clock.
+  if clock_timestamp() < any (cursors.reached) then
+    cursors.reached := array_fill(timestamptz '-infinity', array[11], array[0]);
+  end if;
+  if not cursors.priorities @> new_priorities then
+    cursors.priorities := array(select priority from generate_series(10, 0, -1) priority where priority = any (cursors.priorities || new_priorities));
+  end if;
+  update eventing.lane_cursors
+  set version = version + 1, locked_at = clock_timestamp(), priorities = cursors.priorities, reached = cursors.reached
+  where consumer = of_consumer and version = cursors.version
+  returning * into cursors;
+  return cursors;
+end $$;
+CREATE FUNCTION eventing.lock_named_timer(of_service text, of_key text) RETURNS uuid
+    LANGUAGE plpgsql
+    SET enable_sort TO 'off'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    SET plan_cache_mode TO 'force_generic_plan'
+    AS $$
+begin
+  return (select id from eventing.jobs where key = any (array[of_key]) and coalesce(service = of_service, false) order by key for update);
+end $$;
+CREATE FUNCTION eventing.lock_schedules(of_consumer text, names text[]) RETURNS void
+    LANGUAGE plpgsql
+    SET jit TO 'off'
+    AS $$
+begin
+  perform from eventing.schedules where consumer = of_consumer and name = any (names) order by name for update;
+end $$;
+CREATE FUNCTION eventing.lock_subjects(ids uuid[]) RETURNS void
+    LANGUAGE plpgsql
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  perform from eventing.held_subjects where id = any (ids) order by source, subject for update;
+end $$;
+CREATE FUNCTION eventing.lock_timer_requests(of_service text, of_key text) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  insert into eventing.timer_requests (key, service, id, due, type, subject)
+  values (of_key, of_service, '00000000-0000-0000-0000-000000000000', '9999-12-31', '', '') on conflict do nothing;
+  if found then
+    delete from eventing.timer_requests where key = of_key and service = of_service;
+  end if;
+end $$;
+CREATE FUNCTION eventing.matches_patterns(patterns jsonb, type text) RETURNS boolean
+    LANGUAGE sql IMMUTABLE
+    AS $_$
+  select exists (
+    select from jsonb_array_elements_text(patterns) pattern
+    where '.' || type ~ ('^' || (
+      select string_agg(
+        case word
+          when '#' then '([.][^.]*)*'
+          when '*' then '[.][^.]*'
+          else '[.]' || regexp_replace(word, '[][' || repeat(chr(92), 2) || '^$|?*+(){}]', repeat(chr(92), 3) || '&', 'g') end,
+        '' order by place)
+      from unnest(string_to_array(pattern, '.')) with ordinality words (word, place)) || '$'))
+$_$;
+CREATE FUNCTION eventing.next_due_at(due timestamp with time zone) RETURNS eventing.claimed_job
+    LANGUAGE sql IMMUTABLE
+    AS $$
+  select row(null, null, due, null, null, null, null, null, null)::eventing.claimed_job
+$$;
+CREATE FUNCTION eventing.next_visit(moment timestamp with time zone, skipping_lanes integer) RETURNS timestamp with time zone
+    LANGUAGE sql STABLE
+    AS $$
+  select to_timestamp(ceil(extract(epoch from moment + interval '50 ms' + skipping_lanes * interval '10 ms') * 4) / 4)
+$$;
+CREATE FUNCTION eventing.next_work_events(reader eventing.reader, max_rounds integer) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select min(greatest(due, eventing.end_of_rate_limit(jobs)))
+    from eventing.jobs
+    where consumer = reader.consumer and key is null
+      and (reader.only_redriven_runs is null or (type = subject and service is null))
+      and (due <= now() or error is null or max_rounds is null or rounds between 1 and max_rounds));
+end $$;
+CREATE FUNCTION eventing.next_work_named_timers(reader eventing.reader, max_rounds integer) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select min(greatest(due, eventing.end_of_rate_limit(jobs)))
+    from eventing.jobs where consumer = reader.consumer and key is not null);
+end $$;
+CREATE FUNCTION eventing.next_work_ordered(reader eventing.reader, max_rounds integer) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (select min(case when claim is null then due else now() end) from eventing.held_subjects where consumer = reader.consumer);
+end $$;
+CREATE FUNCTION eventing.next_work_runs(reader eventing.reader, max_rounds integer) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select min(coalesce(retry_at, runs[1], next_run)) from eventing.schedules
+    where consumer = reader.consumer and name = any (reader.only_types));
+end $$;
+CREATE FUNCTION eventing.next_work_timers(reader eventing.reader, max_rounds integer) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select min(due) from eventing.timers
+    where service = reader.consumer and (due <= now() or error is null or rounds between 1 and max_rounds));
+end $$;
+CREATE FUNCTION eventing.on_timer_request() RETURNS trigger
+    LANGUAGE plpgsql SECURITY DEFINER
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+begin
+  perform eventing.apply_timer_request(new);
+  return null;
+end $$;
+CREATE FUNCTION eventing.open_lanes(of_consumer text, groups text[], priorities smallint[], dues timestamp with time zone[]) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_bitmapscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  locked_at timestamptz := (eventing.lock_lanes(of_consumer, priorities)).locked_at;
+  moment timestamptz := locked_at;
+  opened record;
+  lane eventing.group_lanes;
+begin
+  for opened in select * from unnest(groups, priorities, dues) as opened (group_key, priority, first_due) loop
+    moment := moment + interval '1 microsecond';
+    select * into lane from eventing.group_lanes
+    where consumer = of_consumer and group_key = opened.group_key and priority = opened.priority order by written_at desc limit 1;
+    if not found then
+      insert into eventing.group_lanes (consumer, group_key, priority, written_at, due, since)
+      values (of_consumer, opened.group_key, opened.priority, locked_at, moment, opened.first_due);
+    elsif lane.due > moment or lane.since >= opened.first_due then
+      lane.due := least(lane.due, moment);
+      if lane.since >= opened.first_due then
+        lane.since := opened.first_due;
+        lane.since_id := '00000000-0000-0000-0000-000000000000';
+      end if;
+      perform eventing.store_lane(lane, locked_at);
+    end if;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.record_jobs(of_consumer text, new_state text, jobs json) RETURNS text
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET lock_timeout TO '250ms'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    SET plan_cache_mode TO 'force_generic_plan'
+    AS $$
+declare
+  max_steps constant integer := 40;
+  recorded integer;
+begin
+  for step in 1..max_steps loop
+    -- Reading pg_locks is slow, and nobody can have waited long for a young transaction.
+    if clock_timestamp() - now() > current_setting('deadlock_timeout')::interval - interval '500 milliseconds' then
+      perform from pg_catalog.pg_locks
+      where locktype = 'advisory' and classid = 1868000011 and objsubid = 2
+        and objid in (select (hashtext(of_consumer || ' ' || (job ->> 'id')) & 1023)::oid from json_array_elements(jobs) job)
+        and database = (select oid from pg_catalog.pg_database where datname = current_database())
+        and cardinality(pg_blocking_pids(pid)) > 0;
+      if found then
+        raise 'a transaction that cancels the job is waiting for a lock' using errcode = 'lock_not_available';
+      end if;
+    end if;
+    begin
+      insert into eventing.job_results as known (consumer, state, ended_at, source, event_id, attempt, error, result, subject, extensions)
+      select of_consumer, new_state, clock_timestamp(), job.*
+      from json_to_recordset(jobs) as job (source text, id text, attempt integer, error text, result text, subject text, extensions jsonb)
+      order by id, source
+      on conflict (event_id, source, consumer) do update
+      set state = excluded.state, ended_at = excluded.ended_at, attempt = excluded.attempt, error = excluded.error, result = excluded.result,
+        subject = coalesce(excluded.subject, known.subject), extensions = coalesce(excluded.extensions, known.extensions)
+      where known.state not in ('done', 'cancelled');
+      get diagnostics recorded = row_count;
+      exit;
+    exception when lock_not_available then
+      if step = max_steps then
+        raise;
+      end if;
+    end;
+  end loop;
+
+  if recorded = json_array_length(jobs) then
+    return 'recorded';
+  elsif json_array_length(eventing.without_cancelled_jobs(of_consumer, jobs)) < json_array_length(jobs) then
+    return 'cancelled';
+  end if;
+  return 'done';
+end $$;
+CREATE FUNCTION eventing.record_starts(request eventing.lane_request, moment timestamp with time zone) RETURNS void
+    LANGUAGE plpgsql
+    AS $$
+declare
+  report eventing.start_report;
+  reserved_turn uuid;
+begin
+  foreach report in array request.starts loop
+    select turn into reserved_turn from eventing.group_rates
+    where consumer = request.consumer and group_key = report.group_key order by written_at desc limit 1;
+    if reserved_turn = report.turn then
+      perform eventing.store_rate(request.consumer, report.group_key,
+        moment + coalesce(request.spacing_ms - report.ago_ms, 0) * interval '1 ms', null, moment);
+    end if;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.refresh_lane(INOUT lane eventing.group_lanes, moment timestamp with time zone) RETURNS eventing.group_lanes
+    LANGUAGE plpgsql STABLE
+    AS $$
+declare
+  ids uuid[];
+  first_returned timestamptz;
+begin
+  -- A timer that is set again while it runs gets a new id, and keeps its claim.
+  if lane.priority = 10 then
+    ids := eventing.find_timer_ids(lane.running);
+  else
+    ids := lane.running;
+  end if;
+
+  select coalesce(array_agg(coalesce(key, id::text)) filter (where claimed_until >= moment), '{}'),
+    coalesce(array_agg(distinct turn) filter (where claimed_until >= moment and turn is not null), '{}'),
+    min(greatest(claimed_until, moment + interval '100 ms')) filter (where claimed_until >= moment),
+    min(due) filter (where claimed_until is null or claimed_until < moment)
+  into lane.running, lane.turns, lane.first_claim_ends, first_returned
+  from eventing.jobs where id = any (ids) and coalesce(consumer = lane.consumer, false);
+
+  if first_returned <= lane.since then
+    lane.since := first_returned;
+    lane.since_id := '00000000-0000-0000-0000-000000000000';
+  end if;
+end $$;
+CREATE FUNCTION eventing.release_claimed_job(of_id uuid) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.jobs;
+  of_source text;
+  is_skipped boolean;
+begin
+  select * into job from eventing.jobs where id = of_id;
+  if job.key is null then
+    of_source := coalesce(job.source, '/' || job.service, substring(encode(job.body, 'escape') from '"source":"([^"]*)"'));
+  else
+    of_source := '/timers';
+  end if;
+  is_skipped := eventing.skip_event(job.consumer, of_source, job.event_id);
+  if is_skipped and job.claimed_until < now() then
+    return true;
+  end if;
+  if job.key is not null and strpos(job.envelope, '"repeat":{') > 0 then
+    update eventing.jobs set envelope = regexp_replace(envelope, ',"repeat":[{][^}]*[}]', '') where id = job.id;
+  end if;
+  return false;
+end $$;
+CREATE FUNCTION eventing.release_logged_event(of_service text, of_source text, of_id text, of_type text, of_subject text, is_published boolean) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+declare
+  is_running boolean;
+begin
+  select bool_or(not eventing.skip_event(consumer, of_source, of_id)) into is_running
+  from eventing.consumers
+  where service = of_service and exchange is null
+    and not (is_published and exists (select from eventing.queues where consumer = consumers.consumer and not has_broker))
+    and not exists (
+      select from eventing.sagas where consumer = consumers.consumer and subject = of_subject and started_at is not null and ended_at is null)
+    and eventing.matches_patterns(patterns, of_type);
+  return is_published and is_running is not true;
+end $$;
+CREATE FUNCTION eventing.release_named_timers(of_consumer text, held eventing.held_job[]) RETURNS SETOF timestamp with time zone
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+  ids uuid[];
+  successor_due timestamptz;
+begin
+  foreach job in array held loop
+    ids := eventing.find_timer_ids(array[job.key]);
+    update eventing.jobs set claim = null, claimed_until = null
+    where id = (select id from eventing.jobs where id = any (ids) and claim = job.claim and id <> job.id::uuid for update skip locked)
+    returning due into successor_due;
+    if found then
+      return next successor_due;
+      continue;
+    end if;
+
+    -- The timer may have been set again since its id was read.
+    ids := eventing.find_timer_ids(array[job.key]);
+    perform from eventing.jobs where id = any (ids) and claim = job.claim;
+    return next case when not found then timestamptz 'infinity' end;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.release_timers(of_consumer text, held eventing.held_job[]) RETURNS SETOF timestamp with time zone
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+  successor_due timestamptz;
+begin
+  foreach job in array held loop
+    select due into successor_due from eventing.timers
+    where key = job.key and claim = job.claim and id <> job.id::uuid for update skip locked;
+    if found then
+      update eventing.timers set claim = null, claimed_until = null where key = job.key and claim = job.claim;
+      return next successor_due;
+      continue;
+    end if;
+
+    perform from eventing.timers where key = job.key and claim = job.claim;
+    return next case when not found then timestamptz 'infinity' end;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.renew_events(of_consumer text, held eventing.held_job[], lease_ms double precision) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+begin
+  foreach job in array held loop
+    update eventing.jobs set claimed_until = now() + lease_ms * interval '1 ms'
+    where id = (select id from eventing.jobs where id = job.id::uuid and claim = job.claim for update skip locked);
+  end loop;
+end $$;
+CREATE FUNCTION eventing.renew_named_timers(of_consumer text, held eventing.held_job[], lease_ms double precision) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+  ids uuid[];
+begin
+  foreach job in array held loop
+    ids := eventing.find_timer_ids(array[job.key]);
+    update eventing.jobs set claimed_until = now() + lease_ms * interval '1 ms'
+    where id = (select id from eventing.jobs where id = any (ids) and claim = job.claim for update skip locked);
+  end loop;
+end $$;
+CREATE FUNCTION eventing.renew_ordered(of_consumer text, held eventing.held_job[], lease_ms double precision) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+begin
+  perform eventing.lock_subjects(array(select key::uuid from unnest(held)));
+  foreach job in array held loop
+    update eventing.held_subjects set due = now() + lease_ms * interval '1 ms' where id = job.key::uuid and claim = job.claim;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.renew_runs(of_consumer text, held eventing.held_job[], lease_ms double precision) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+begin
+  perform eventing.lock_schedules(of_consumer, array(select key from unnest(held)));
+  foreach job in array held loop
+    update eventing.schedules set claimed_until = now() + lease_ms * interval '1 ms'
+    where consumer = of_consumer and name = job.key and claim = job.claim;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.renew_timers(of_consumer text, held eventing.held_job[], lease_ms double precision) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+begin
+  foreach job in array held loop
+    perform from eventing.timers where key = job.key and claim = job.claim and claimed_until is not null for update skip locked;
+    continue when not found;
+    update eventing.timers set claimed_until = now() + lease_ms * interval '1 ms' where key = job.key and claim = job.claim;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.repair_positions() RETURNS void
+    LANGUAGE plpgsql SECURITY DEFINER
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+declare
+  newest bigint := (select max((marks #>> '{next,newest}')::bigint) from eventing.relays);
+begin
+  if current_setting('transaction_isolation') <> 'serializable'
+    or not exists (select from eventing.relays where (marks #>> '{next,origin}')::timestamptz = pg_postmaster_start_time()) then
+    newest := greatest(newest, (select max(position) from eventing.event_log));
+  end if;
+  if newest > (select last_value - (not is_called)::integer from eventing.event_log_position_seq) then
+    perform pg_advisory_xact_lock(1868000005);
+    perform setval('eventing.event_log_position_seq', newest) from eventing.event_log_position_seq
+    where newest > last_value - (not is_called)::integer;
+  end if;
+end $$;
+CREATE FUNCTION eventing.replace_run(of_id uuid, next_id uuid, due_ms double precision, planned_time text) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  timer record;
+begin
+  select consumer, subject, key, type into timer from eventing.jobs where id = of_id and strpos(envelope, '"repeat":{') > 0 for update;
+  if not found then
+    return;
+  end if;
+  if next_id = of_id then
+    update eventing.jobs set due = to_timestamp(due_ms / 1000), body = eventing.body_of_run(body, of_id, planned_time) where id = of_id;
+    return;
+  end if;
+  update eventing.jobs
+  set id = next_id, event_id = next_id::text, due = to_timestamp(due_ms / 1000), body = eventing.body_of_run(body, next_id, planned_time),
+    envelope = eventing.envelope_under(envelope, claim::text), rounds = 0, error = null, first_failed_at = null, postponed = null, priority = null
+  where id = of_id;
+  insert into eventing.fired_timers (subject, id, consumer, key, type)
+  values (timer.subject, of_id, timer.consumer, timer.key, timer.type) on conflict do nothing;
+end $$;
+CREATE FUNCTION eventing.reserve_start(request eventing.lane_request, of_group text, turn uuid, moment timestamp with time zone) RETURNS void
+    LANGUAGE plpgsql
+    AS $$
+begin
+  if request.reports_starts then
+    perform eventing.store_rate(request.consumer, of_group, 'infinity', turn, moment);
+  else
+    perform eventing.store_rate(request.consumer, of_group, moment + request.spacing_ms * interval '1 ms', null, moment);
+  end if;
+end $$;
+CREATE FUNCTION eventing.set_timer(of_service text, of_key text, of_consumer text, new_id uuid, at_ms double precision, in_ms double precision, offset_ms double precision, new_type text, new_subject text, new_data text, attributes text, new_envelope text, keeps_existing boolean) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+declare
+  timer eventing.timer_requests;
+  planned_time text;
+begin
+  timer.key := of_key;
+  timer.service := of_service;
+  timer.id := new_id;
+  timer.consumer := of_consumer;
+  timer.due := to_timestamp(coalesce(floor(extract(epoch from statement_timestamp()) * 1000) + ceil(in_ms), at_ms) / 1000);
+  timer.type := new_type;
+  timer.subject := new_subject;
+  planned_time := to_char((timer.due + offset_ms * interval '1 millisecond') at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"');
+  if of_consumer is null then
+    timer.data := new_data::jsonb;
+    timer.metadata := attributes::jsonb || jsonb_build_object('time', planned_time);
+  else
+    timer.body := convert_to('{"time":"' || planned_time || '",' || substr(attributes, 2), 'UTF8');
+    timer.envelope := new_envelope;
+  end if;
+
+  if keeps_existing then
+    insert into eventing.timer_requests select timer.* on conflict do nothing;
+    -- Seed scripts turn triggers off. Nothing would then apply the request at the commit, so it is applied now.
+    if not eventing.is_request_trigger_on() then
+      perform eventing.apply_timer_request(timer);
+    end if;
+    return;
+  end if;
+  perform eventing.withdraw_timer_requests(of_service, of_key);
+  if of_consumer is null then
+    perform eventing.write_default_timer(timer, false);
+  else
+    perform eventing.write_named_timer(timer, false);
+  end if;
+end $$;
+CREATE FUNCTION eventing.skip_event(of_consumer text, of_source text, of_id text) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET lock_timeout TO '10ms'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  if of_source is null or exists (select from eventing.inbox where source = of_source and id = of_id and service = of_consumer) then
+    return true;
+  end if;
+  begin
+    insert into eventing.inbox (service, source, id, tries) values (of_consumer, of_source, of_id, 0) on conflict do nothing;
+    if found then
+      insert into eventing.inbox (service, source, id, tries) values (of_consumer, of_source, of_id || ' erased', 0) on conflict do nothing;
+    end if;
+    return true;
+  exception when lock_not_available then
+    return false;
+  end;
+end $$;
+CREATE FUNCTION eventing.sort_jobs(of_consumer text, lanes jsonb) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_bitmapscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  ids uuid[] := array(select jsonb_object_keys(lanes)::uuid);
+  groups text[];
+  priorities smallint[];
+  dues timestamptz[];
+begin
+  with sorted as (
+    update eventing.jobs
+    set priority = (lanes -> id::text ->> 'priority')::smallint, group_key = lanes -> id::text ->> 'group', source = lanes -> id::text ->> 'source'
+    where ctid = any (array(select ctid from eventing.jobs where id = any (ids) and priority is null for update skip locked))
+    returning priority, group_key, due)
+  select array_agg(group_key), array_agg(priority), array_agg(first_due) into groups, priorities, dues
+  from (select group_key, priority, min(due) as first_due from sorted group by group_key, priority order by first_due) lane;
+  if groups is not null then
+    perform eventing.open_lanes(of_consumer, groups, priorities, dues);
+  end if;
+end $$;
+CREATE FUNCTION eventing.store_lane(lane eventing.group_lanes, moment timestamp with time zone) RETURNS void
+    LANGUAGE plpgsql
+    AS $$
+begin
+  update eventing.group_lanes
+  set written_at = moment, due = least(lane.due, moment + interval '1 minute'), waits_for = lane.waits_for,
+    since = lane.since, since_id = lane.since_id, checked_at = lane.checked_at, last_turn_at = lane.last_turn_at,
+    running = lane.running, turns = lane.turns, first_claim_ends = lane.first_claim_ends
+  where consumer = lane.consumer and group_key = lane.group_key and priority = lane.priority and written_at = lane.written_at;
+end $$;
+CREATE FUNCTION eventing.store_rate(of_consumer text, of_group text, new_not_before timestamp with time zone, new_turn uuid, moment timestamp with time zone) RETURNS void
+    LANGUAGE plpgsql
+    AS $$
+begin
+  update eventing.group_rates set written_at = moment, not_before = new_not_before, turn = new_turn
+  where ctid = (select ctid from eventing.group_rates where consumer = of_consumer and group_key = of_group order by written_at desc limit 1);
+  if not found then
+    insert into eventing.group_rates (consumer, group_key, written_at, not_before, turn)
+    values (of_consumer, of_group, moment, new_not_before, new_turn);
+  end if;
+end $$;
+CREATE FUNCTION eventing.take_timer_key(of_service text, of_key text, from_timers boolean, from_jobs boolean) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  was_free boolean;
+  was_deleted boolean := false;
+  named_id uuid;
+begin
+  insert into eventing.timers (key, service, id, due, type, subject, metadata)
+  values (of_key, of_service, '00000000-0000-0000-0000-000000000000', '9999-12-31', '', '', '{}')
+  on conflict (key, service) do update set rounds = 0 where false;
+  was_free := found;
+  if was_free or from_timers then
+    delete from eventing.timers where key = of_key and coalesce(service = of_service, false);
+    was_deleted := not was_free;
+  end if;
+  if from_jobs then
+    named_id := eventing.lock_named_timer(of_service, of_key);
+    delete from eventing.jobs where id = named_id;
+    was_deleted := was_deleted or found;
+  end if;
+  return was_deleted;
+end $$;
+CREATE FUNCTION eventing.take_turn(request eventing.lane_request, lane eventing.group_lanes, moment timestamp with time zone, max_jobs integer, max_bytes bigint, claimed_ids uuid[], claimed_subjects text[], claimed_events bigint[], skipping_lanes integer, OUT row_ids tid[], OUT ids uuid[], OUT reclaimed_ids uuid[], OUT subjects text[], OUT events bigint[], OUT bytes bigint, OUT skipped integer) RETURNS record
+    LANGUAGE plpgsql
+    AS $$
+declare
+  is_check_due boolean := lane.checked_at not between moment - interval '59 s' and moment;
+  -- Once per minute, the search looks back for a job that became due behind the lane's cursor.
+  look_from timestamptz := case when is_check_due then lane.since - interval '2 minutes' else lane.since end;
+  look_from_id uuid := lane.since_id;
+  job record;
+  names text[] := '{}';
+  next_due timestamptz;
+  can_start boolean;
+begin
+  row_ids := '{}';
+  ids := '{}';
+  reclaimed_ids := '{}';
+  subjects := '{}';
+  events := '{}';
+  bytes := 0;
+  skipped := 0;
+  for job in
+    select ctid, id, coalesce(key, id::text) as name, due, subject, source, event_id, hashtextextended(concat(source, ' ', event_id), 0) as event,
+      turn, claimed_until, octet_length(body) as size
+    from eventing.jobs
+    where consumer = lane.consumer and priority = lane.priority and group_key = lane.group_key and (due, id) >= (look_from, look_from_id)
+    order by due, id
+  loop
+    if job.due > moment or cardinality(ids) >= max_jobs or bytes >= max_bytes then
+      next_due := greatest(job.due, moment);
+      exit;
+    end if;
+    if skipped = 0 then
+      lane.since := job.due;
+      lane.since_id := job.id;
+    end if;
+
+    continue when job.id = any (claimed_ids);
+
+    if job.claimed_until >= moment then
+      -- An instance without these options may have claimed the job, or its worker has renewed a claim that had expired.
+      if job.name <> all (lane.running) then
+        lane.running := lane.running || job.name;
+        lane.turns := array_remove(array_remove(lane.turns, job.turn) || job.turn, null);
+        lane.first_claim_ends := least(lane.first_claim_ends, greatest(job.claimed_until, moment + interval '100 ms'));
+      end if;
+      continue;
+    end if;
+
+    can_start := job.subject <> all (request.busy_subjects);
+    if can_start and request.max_per_subject < request.max_jobs then
+      can_start := cardinality(array_positions(claimed_subjects, job.subject)) + cardinality(array_positions(subjects, job.subject))
+        < request.max_per_subject;
+    end if;
+    if can_start and request.has_unique_ids then
+      perform from eventing.jobs where event_id = job.event_id and source is not null
+        and coalesce(consumer = lane.consumer and source = job.source and claimed_until >= moment, false) limit 1;
+      can_start := not found and job.event <> all (claimed_events) and job.event <> all (events);
+    end if;
+    -- A user's transaction can lock a timer for a long time, and that must not hold up the other timers of its lane.
+    if can_start and request.is_timers then
+      perform from eventing.jobs where ctid = job.ctid for update skip locked;
+      can_start := found;
+    end if;
+    if not can_start then
+      skipped := skipped + 1;
+      exit when skipped >= 200;
+      continue;
+    end if;
+
+    row_ids := row_ids || job.ctid;
+    ids := ids || job.id;
+    names := names || job.name;
+    subjects := subjects || job.subject;
+    events := events || job.event;
+    bytes := bytes + job.size;
+    if job.claimed_until is not null then
+      reclaimed_ids := reclaimed_ids || job.id;
+    end if;
+  end loop;
+
+  if ids <> '{}' then
+    lane.running := lane.running || names;
+    lane.turns := lane.turns || ids[1];
+    lane.last_turn_at := moment;
+    lane.first_claim_ends := least(lane.first_claim_ends, moment + request.lease_ms * interval '1 ms');
+  end if;
+  lane.waits_for := case when skipped > 0 then 'subject' end;
+  lane.due := least(next_due, lane.first_claim_ends, case when skipped > 0 then eventing.next_visit(moment, skipping_lanes) end);
+
+  -- An empty lane stays until its check, because a lane that came and went with each job would leave a growing number of dead rows to search.
+  if is_check_due then
+    lane.checked_at := moment;
+    if lane.due is null then
+      select due, id into lane.since, lane.since_id from eventing.jobs
+      where consumer = lane.consumer and priority = lane.priority and group_key = lane.group_key order by due, id limit 1;
+      if not found then
+        delete from eventing.group_lanes
+        where consumer = lane.consumer and group_key = lane.group_key and priority = lane.priority and written_at = lane.written_at;
+        return;
+      end if;
+      lane.due := moment;
+    end if;
+  end if;
+  lane.due := coalesce(lane.due, lane.checked_at + interval '1 minute');
+  perform eventing.store_lane(lane, moment);
+end $$;
+CREATE FUNCTION eventing.waiting_since_events(of_consumer text) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select greatest(due, claimed_until) from eventing.jobs
+    where consumer = of_consumer and key is null and due <= now() and (claimed_until is null or claimed_until < now())
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.waiting_since_named_timers(of_consumer text) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select greatest(due, claimed_until) from eventing.jobs
+    where consumer = of_consumer and key is not null and due <= now() and (claimed_until is null or claimed_until < now())
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.waiting_since_ordered(of_consumer text) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (select due from eventing.held_subjects where consumer = of_consumer and due <= now() order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.waiting_since_runs(of_consumer text) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select greatest(due, claimed_until) from eventing.schedules, coalesce(retry_at, runs[1], next_run) due
+    where consumer = of_consumer and due <= now() and (claimed_until is null or claimed_until < now()) and eventing.is_declared(schedules)
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.waiting_since_timers(of_consumer text) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select greatest(due, claimed_until) from eventing.timers
+    where service = of_consumer and due <= now() and (claimed_until is null or claimed_until < now())
+      and (select eventing.is_handled_live(of_consumer))
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.wake_lanes(request eventing.lane_request, priorities smallint[], moment timestamp with time zone) RETURNS void
+    LANGUAGE plpgsql
+    AS $$
+declare
+  lane eventing.group_lanes;
+begin
+  for lane in
+    select waiting.* from unnest(request.freed_groups || request.returned_groups) woken,
+      eventing.lanes_of_group(request.consumer, woken, priorities) waiting
+    where waiting.due > moment and (waiting.waits_for is not null or (waiting.running <> '{}' and woken = any (request.returned_groups)))
+  loop
+    lane.due := moment;
+    perform eventing.store_lane(lane, moment);
+  end loop;
+end $$;
+CREATE FUNCTION eventing.withdraw_timer_requests(of_service text, of_key text) RETURNS boolean
+    LANGUAGE plpgsql
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  perform eventing.lock_timer_requests(of_service, of_key);
+  delete from eventing.timer_requests where key = of_key and service = of_service;
+  return found;
+end $$;
+CREATE FUNCTION eventing.without_cancelled_jobs(of_consumer text, records json) RETURNS json
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    SET plan_cache_mode TO 'force_generic_plan'
+    AS $$
+begin
+  -- OFFSET 0 makes PostgreSQL look up each job, also without statistics.
+  return (
+    select coalesce(json_agg(job), '[]') from json_array_elements(records) job
+    where not exists (
+      select from eventing.job_results
+      where event_id = job ->> 'id' and source = job ->> 'source' and consumer = of_consumer and state = 'cancelled' offset 0));
+end $$;
+CREATE FUNCTION eventing.write_default_timer(timer eventing.timer_requests, keeps_claimed boolean) RETURNS void
+    LANGUAGE plpgsql
+    AS $$
+begin
+  -- The row itself locks the key.
+  insert into eventing.timers (key, service, id, due, type, subject, data, metadata)
+  values (timer.key, timer.service, timer.id, timer.due, timer.type, timer.subject, timer.data, timer.metadata)
+  on conflict (key, service) do update
+  set id = excluded.id, due = excluded.due, type = excluded.type, subject = excluded.subject, data = excluded.data, rounds = 0, error = null,
+    claim = case when keeps_claimed then timers.claim end,
+    claimed_until = case when keeps_claimed then timers.claimed_until end,
+    metadata = case
+      when keeps_claimed and timers.claim is not null then excluded.metadata || jsonb_build_object('_under', timers.claim::text || ' ' || timers.id::text)
+      else excluded.metadata end;
+  perform eventing.take_timer_key(timer.service, timer.key, false, true);
+end $$;
+CREATE FUNCTION eventing.write_named_timer(timer eventing.timer_requests, keeps_claimed boolean) RETURNS void
+    LANGUAGE plpgsql
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $_$
+declare
+  named_id uuid;
+begin
+  perform eventing.take_timer_key(timer.service, timer.key, true, false);
+
+  -- A repeating timer with the same pattern and zone keeps its present run, which may be due, running or waiting for a retry.
+  if strpos(timer.envelope, '"repeat":{') > 0 then
+    named_id := eventing.lock_named_timer(timer.service, timer.key);
+    update eventing.jobs
+    set consumer = timer.consumer, type = timer.type, subject = timer.subject, priority = null,
+      body = eventing.body_of_run(timer.body, id, substring(convert_from(body, 'UTF8') from '"time":"([^"]*)"')),
+      envelope = left(timer.envelope, -1) || coalesce(substring(envelope from '(,"under":"[^"]*")[}]$'), '') || '}'
+    where id = named_id and (consumer = timer.consumer or claim is null)
+      and envelope::jsonb #> '{envelope,repeat}' = timer.envelope::jsonb #> '{envelope,repeat}';
+    if found then
+      return;
+    end if;
+  end if;
+
+  insert into eventing.jobs (key, service, consumer, id, event_id, due, type, subject, body, envelope)
+  values (timer.key, timer.service, timer.consumer, timer.id, timer.id::text, timer.due, timer.type, timer.subject, timer.body, timer.envelope)
+  on conflict (key, service) where key is not null do update
+  set consumer = excluded.consumer, id = excluded.id, event_id = excluded.event_id, due = excluded.due, type = excluded.type,
+    subject = excluded.subject, body = excluded.body, rounds = 0, error = null, first_failed_at = null, postponed = null, priority = null,
+    envelope = eventing.envelope_under(excluded.envelope, jobs.claim::text || case when keeps_claimed then ' ' || jobs.id::text else '' end);
+end $_$;
+CREATE TABLE eventing.answers (
+    id text NOT NULL,
+    fingerprint text NOT NULL,
+    status integer NOT NULL,
+    headers jsonb NOT NULL,
+    body text NOT NULL,
+    answered_at timestamp with time zone DEFAULT now() NOT NULL
+);
+CREATE TABLE eventing.answers_secret (
+    secret text
+);
+CREATE TABLE eventing.clock (
+    id boolean DEFAULT true NOT NULL,
+    offset_ms bigint NOT NULL,
+    CONSTRAINT clock_id_check CHECK (id)
+);
+CREATE TABLE eventing.consumers (
+    consumer text NOT NULL,
+    service text NOT NULL,
+    namespace text NOT NULL,
+    patterns jsonb NOT NULL,
+    delays jsonb NOT NULL,
+    ordered boolean NOT NULL,
+    exchange text,
+    started_at timestamp with time zone DEFAULT now() NOT NULL,
+    inbox_ms double precision,
+    results_ms double precision
+);
+CREATE TABLE eventing.dead_letters (
+    id bigint NOT NULL,
+    letter_id uuid DEFAULT gen_random_uuid() NOT NULL,
+    service text NOT NULL,
+    body bytea NOT NULL,
+    type text,
+    subject text,
+    event_id text,
+    reason text NOT NULL,
+    error text NOT NULL,
+    stack text NOT NULL,
+    tries integer NOT NULL,
+    first_failed_at timestamp with time zone DEFAULT now() NOT NULL,
+    parked_at timestamp with time zone DEFAULT now() NOT NULL,
+    envelope text
+);
+ALTER TABLE eventing.dead_letters ALTER COLUMN id ADD GENERATED ALWAYS AS IDENTITY (
+    SEQUENCE NAME eventing.dead_letters_id_seq
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1
+);
+CREATE TABLE eventing.deleted_events (
+    service text NOT NULL,
+    until timestamp with time zone NOT NULL
+);
+CREATE TABLE eventing.event_log (
+    "position" bigint NOT NULL,
+    transaction_id xid8 DEFAULT pg_current_xact_id() NOT NULL,
+    service text DEFAULT 'gateway'::text NOT NULL,
+    stream text,
+    version integer,
+    id text NOT NULL,
+    type text NOT NULL,
+    schema_version integer NOT NULL,
+    subject text NOT NULL,
+    "time" timestamp with time zone NOT NULL,
+    data jsonb NOT NULL,
+    metadata jsonb NOT NULL,
+    internal boolean DEFAULT false NOT NULL,
+    appended_at timestamp with time zone DEFAULT now() NOT NULL,
+    origin timestamp with time zone DEFAULT pg_postmaster_start_time()
+);
+ALTER TABLE eventing.event_log ALTER COLUMN "position" ADD GENERATED ALWAYS AS IDENTITY (
+    SEQUENCE NAME eventing.event_log_position_seq
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1
+);
+CREATE TABLE eventing.fired_timers (
+    subject text NOT NULL,
+    id uuid NOT NULL,
+    consumer text NOT NULL,
+    key text NOT NULL,
+    type text NOT NULL,
+    fired_at timestamp with time zone DEFAULT now() NOT NULL
+);
+CREATE TABLE eventing.group_rates (
+    consumer text NOT NULL,
+    group_key text NOT NULL,
+    written_at timestamp with time zone NOT NULL,
+    not_before timestamp with time zone NOT NULL,
+    turn uuid
+);
+CREATE TABLE eventing.held_events (
+    subject_id uuid NOT NULL,
+    "position" bigint NOT NULL,
+    event_id text NOT NULL,
+    type text NOT NULL,
+    body bytea NOT NULL,
+    envelope text NOT NULL
+);
+CREATE TABLE eventing.held_subjects (
+    id uuid DEFAULT gen_random_uuid() NOT NULL,
+    consumer text NOT NULL,
+    source text NOT NULL,
+    subject text NOT NULL,
+    head bigint DEFAULT 1 NOT NULL,
+    tail bigint NOT NULL,
+    due timestamp with time zone DEFAULT now() NOT NULL,
+    claim uuid,
+    rounds integer DEFAULT 0 NOT NULL,
+    error text,
+    first_failed_at timestamp with time zone,
+    letter_id uuid,
+    postponed text
+);
+CREATE TABLE eventing.inbox (
+    source text NOT NULL,
+    id text NOT NULL,
+    service text DEFAULT 'gateway'::text NOT NULL,
+    handled_at timestamp with time zone DEFAULT now() NOT NULL,
+    event_time timestamp with time zone,
+    tries integer
+);
+CREATE TABLE eventing.instances (
+    id text NOT NULL,
+    service text NOT NULL,
+    namespace text NOT NULL,
+    process text NOT NULL,
+    transport text NOT NULL,
+    consumers jsonb NOT NULL,
+    schedules jsonb DEFAULT '{}'::jsonb NOT NULL,
+    seen_at timestamp with time zone DEFAULT now() NOT NULL,
+    started_at timestamp with time zone DEFAULT now() NOT NULL,
+    ordered jsonb
+);
+CREATE TABLE eventing.job_results (
+    consumer text NOT NULL,
+    source text NOT NULL,
+    event_id text NOT NULL,
+    state text NOT NULL,
+    attempt integer DEFAULT 0 NOT NULL,
+    error text,
+    result text,
+    subject text,
+    extensions jsonb,
+    is_new_cancellation boolean DEFAULT false NOT NULL,
+    ended_at timestamp with time zone DEFAULT now() NOT NULL
+);
+CREATE TABLE eventing.lag_samples (
+    at timestamp with time zone NOT NULL,
+    pending integer NOT NULL,
+    lag_seconds double precision NOT NULL,
+    waiting integer,
+    failed integer DEFAULT 0 NOT NULL,
+    dead_letters integer DEFAULT 0 NOT NULL
+);
+CREATE TABLE eventing.lanes (
+    consumer text NOT NULL,
+    group_key text NOT NULL,
+    priority smallint NOT NULL,
+    due timestamp with time zone NOT NULL
+);
+CREATE TABLE eventing.letter_errors (
+    id uuid NOT NULL,
+    consumer text NOT NULL,
+    subject text,
+    extensions jsonb NOT NULL,
+    error text NOT NULL,
+    redriven_at timestamp with time zone DEFAULT now() NOT NULL
+);
+CREATE TABLE eventing.operations (
+    id uuid NOT NULL,
+    at timestamp with time zone NOT NULL,
+    actor text NOT NULL,
+    action text NOT NULL,
+    letter_id text,
+    event_id text,
+    event_type text
+);
+CREATE TABLE eventing.pauses (
+    consumer text NOT NULL,
+    since timestamp with time zone DEFAULT now() NOT NULL,
+    until timestamp with time zone NOT NULL
+);
+CREATE TABLE eventing.queues (
+    consumer text NOT NULL,
+    id uuid DEFAULT gen_random_uuid() NOT NULL,
+    namespace text NOT NULL,
+    patterns text[] NOT NULL,
+    ordered boolean NOT NULL,
+    has_broker boolean NOT NULL,
+    revision uuid DEFAULT gen_random_uuid() NOT NULL
+);
+CREATE TABLE eventing.rates (
+    consumer text NOT NULL,
+    slots jsonb NOT NULL,
+    used_at timestamp with time zone DEFAULT now() NOT NULL
+);
+CREATE TABLE eventing.rebuilds (
+    projection text NOT NULL,
+    id uuid NOT NULL,
+    status text NOT NULL,
+    requested_by text NOT NULL,
+    requested_at timestamp with time zone DEFAULT now() NOT NULL,
+    started_at timestamp with time zone,
+    finished_at timestamp with time zone,
+    built_to text DEFAULT ''::text NOT NULL,
+    followed pg_snapshot,
+    events_read bigint DEFAULT 0 NOT NULL,
+    events_total bigint DEFAULT 0 NOT NULL,
+    streams bigint DEFAULT 0 NOT NULL,
+    working_ms bigint DEFAULT 0 NOT NULL,
+    error text,
+    origin timestamp with time zone
+);
+CREATE TABLE eventing.refused_events (
+    "position" bigint NOT NULL,
+    service text NOT NULL,
+    subject text NOT NULL
+);
+CREATE TABLE eventing.refused_subjects (
+    service text NOT NULL,
+    subject text NOT NULL,
+    error text NOT NULL,
+    attempts integer NOT NULL,
+    refused_at timestamp with time zone DEFAULT now() NOT NULL,
+    due timestamp with time zone NOT NULL
+);
+CREATE TABLE eventing.relays (
+    service text NOT NULL,
+    last pg_snapshot NOT NULL,
+    next pg_snapshot NOT NULL,
+    "position" bigint NOT NULL,
+    leader text,
+    leader_until timestamp with time zone,
+    marks jsonb
+);
+CREATE TABLE eventing.replays (
+    id uuid DEFAULT gen_random_uuid() NOT NULL,
+    service text NOT NULL,
+    consumer text NOT NULL,
+    types text[] NOT NULL,
+    since timestamp with time zone NOT NULL,
+    "position" bigint NOT NULL,
+    last bigint NOT NULL,
+    inbox_ms double precision,
+    sent bigint DEFAULT 0 NOT NULL,
+    total bigint NOT NULL,
+    oldest timestamp with time zone,
+    deleted_until timestamp with time zone,
+    claim uuid,
+    claimed_until timestamp with time zone,
+    error text,
+    outcome text,
+    actor text NOT NULL,
+    created_at timestamp with time zone DEFAULT now() NOT NULL,
+    finished_at timestamp with time zone
+);
+CREATE TABLE eventing.saga_events (
+    consumer text NOT NULL,
+    subject text NOT NULL,
+    id uuid NOT NULL,
+    "position" bigint NOT NULL,
+    event_id text NOT NULL,
+    type text NOT NULL,
+    body text NOT NULL,
+    is_offered boolean DEFAULT false NOT NULL,
+    stored_at timestamp with time zone DEFAULT now() NOT NULL
+);
+ALTER TABLE eventing.saga_events ALTER COLUMN "position" ADD GENERATED ALWAYS AS IDENTITY (
+    SEQUENCE NAME eventing.saga_events_position_seq
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1
+);
+CREATE TABLE eventing.sagas (
+    consumer text NOT NULL,
+    subject text NOT NULL,
+    step text NOT NULL,
+    since timestamp with time zone NOT NULL,
+    started_at timestamp with time zone,
+    ended_at timestamp with time zone,
+    state jsonb DEFAULT '{}'::jsonb NOT NULL,
+    undo jsonb DEFAULT '[]'::jsonb NOT NULL,
+    reason text,
+    deadline timestamp with time zone,
+    deadline_id text,
+    metadata jsonb DEFAULT '{}'::jsonb NOT NULL,
+    history jsonb DEFAULT '[]'::jsonb NOT NULL,
+    has_events boolean DEFAULT false NOT NULL,
+    ignored integer DEFAULT 0 NOT NULL
+);
+CREATE TABLE eventing.samples (
+    consumer text NOT NULL,
+    at timestamp with time zone NOT NULL,
+    service text NOT NULL,
+    pending integer NOT NULL,
+    lag_seconds double precision NOT NULL,
+    waiting integer,
+    failed integer NOT NULL,
+    dead_letters integer NOT NULL,
+    unrouted integer NOT NULL
+);
+CREATE TABLE eventing.schema_versions (
+    version integer NOT NULL,
+    applied_at timestamp with time zone DEFAULT now() NOT NULL,
+    origin timestamp with time zone DEFAULT pg_postmaster_start_time()
+);
+CREATE TABLE eventing.streams (
+    category text NOT NULL,
+    projection text,
+    view text
+);
+CREATE TABLE eventing.timers (
+    key text NOT NULL,
+    service text DEFAULT 'gateway'::text NOT NULL,
+    id uuid NOT NULL,
+    due timestamp with time zone NOT NULL,
+    type text NOT NULL,
+    subject text NOT NULL,
+    data jsonb,
+    metadata jsonb NOT NULL,
+    claimed_until timestamp with time zone,
+    rounds integer DEFAULT 0 NOT NULL,
+    error text,
+    claim uuid
+);
+CREATE TABLE eventing.tries (
+    body_hash text NOT NULL,
+    service text DEFAULT 'gateway'::text NOT NULL,
+    tries integer NOT NULL,
+    last_at timestamp with time zone DEFAULT now() NOT NULL
+);
+CREATE TABLE public.migrations (
+    id integer NOT NULL,
+    "timestamp" bigint NOT NULL,
+    name character varying NOT NULL
+);
+CREATE SEQUENCE public.migrations_id_seq
+    AS integer
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1;
+ALTER SEQUENCE public.migrations_id_seq OWNED BY public.migrations.id;
+CREATE TABLE public.ordermill_origin (
+    url_database text NOT NULL,
+    is_enforced boolean
+);
+CREATE UNLOGGED TABLE public.rate_limits (
+    key character varying(255) NOT NULL,
+    points integer DEFAULT 0 NOT NULL,
+    expire bigint
+);
+CREATE TABLE public.sessions (
+    id_digest bytea NOT NULL,
+    user_id text NOT NULL,
+    name text NOT NULL,
+    role text,
+    tokens bytea,
+    tokens_version integer DEFAULT 1 NOT NULL,
+    tokens_expire_at timestamp(3) with time zone,
+    refreshing_until timestamp(3) with time zone,
+    created_at timestamp(3) with time zone NOT NULL,
+    used_at timestamp(3) with time zone NOT NULL
+);
+CREATE TABLE public.sign_ins (
+    state_digest bytea NOT NULL,
+    browser_digest bytea NOT NULL,
+    nonce text NOT NULL,
+    code_verifier text NOT NULL,
+    return_to text NOT NULL,
+    expires_at timestamp(3) with time zone NOT NULL
+);
+ALTER TABLE ONLY public.migrations ALTER COLUMN id SET DEFAULT nextval('public.migrations_id_seq'::regclass);
+
+INSERT INTO eventing.answers_secret VALUES
+	('6147e904-9551-4bbc-aa2f-010e9cc5e82528f673b4-781d-45ac-8bda-fa53b71d636a');
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+INSERT INTO eventing.schema_versions VALUES
+	(1, '2027-01-01 06:30:06.939754+00', '2027-01-01 06:29:57.424528+00'),
+	(2, '2027-01-01 06:30:06.939754+00', '2027-01-01 06:29:57.424528+00'),
+	(3, '2027-01-01 06:30:06.939754+00', '2027-01-01 06:29:57.424528+00'),
+	(4, '2027-01-01 06:30:06.939754+00', '2027-01-01 06:29:57.424528+00'),
+	(5, '2027-01-01 06:30:06.939754+00', '2027-01-01 06:29:57.424528+00'),
+	(6, '2027-01-01 06:30:06.939754+00', '2027-01-01 06:29:57.424528+00'),
+	(7, '2027-01-01 06:30:06.939754+00', '2027-01-01 06:29:57.424528+00'),
+	(8, '2027-01-01 06:30:06.939754+00', '2027-01-01 06:29:57.424528+00');
+
+
+
+
+INSERT INTO public.migrations VALUES
+	(1, 1764000000020, 'ServiceTables1764000000020'),
+	(2, 1764000000021, 'Streams1764000000021'),
+	(3, 1764000000022, 'ResponsesByTime1764000000022'),
+	(4, 1764000000023, 'RebuildOrigin1764000000023'),
+	(5, 1764000300000, 'Sessions1764000300000');
+INSERT INTO public.ordermill_origin VALUES
+	('postgres', true);
+
+
+
+SELECT pg_catalog.setval('eventing.dead_letters_id_seq', 1, false);
+SELECT pg_catalog.setval('eventing.event_log_position_seq', 1, false);
+SELECT pg_catalog.setval('eventing.saga_events_position_seq', 1, false);
+SELECT pg_catalog.setval('public.migrations_id_seq', 5, true);
+ALTER TABLE ONLY eventing.answers
+    ADD CONSTRAINT answers_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.clock
+    ADD CONSTRAINT clock_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.consumers
+    ADD CONSTRAINT consumers_pkey PRIMARY KEY (consumer);
+ALTER TABLE ONLY eventing.dead_letters
+    ADD CONSTRAINT dead_letters_letter_id_key UNIQUE (letter_id);
+ALTER TABLE ONLY eventing.dead_letters
+    ADD CONSTRAINT dead_letters_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.deleted_events
+    ADD CONSTRAINT deleted_events_pkey PRIMARY KEY (service);
+ALTER TABLE ONLY eventing.event_log
+    ADD CONSTRAINT event_log_pkey PRIMARY KEY ("position");
+ALTER TABLE ONLY eventing.event_log
+    ADD CONSTRAINT event_log_stream_version UNIQUE (stream, version);
+ALTER TABLE ONLY eventing.fired_timers
+    ADD CONSTRAINT fired_timers_pkey PRIMARY KEY (subject, id);
+ALTER TABLE ONLY eventing.group_lanes
+    ADD CONSTRAINT group_lanes_pkey PRIMARY KEY (consumer, group_key, priority, written_at);
+ALTER TABLE ONLY eventing.group_rates
+    ADD CONSTRAINT group_rates_pkey PRIMARY KEY (consumer, group_key, written_at);
+ALTER TABLE ONLY eventing.held_events
+    ADD CONSTRAINT held_events_pkey PRIMARY KEY (subject_id, "position");
+ALTER TABLE ONLY eventing.held_subjects
+    ADD CONSTRAINT held_subjects_key UNIQUE (consumer, source, subject);
+ALTER TABLE ONLY eventing.held_subjects
+    ADD CONSTRAINT held_subjects_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.inbox
+    ADD CONSTRAINT inbox_message PRIMARY KEY (source, id, service);
+ALTER TABLE ONLY eventing.instances
+    ADD CONSTRAINT instances_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.job_results
+    ADD CONSTRAINT job_results_pkey PRIMARY KEY (event_id, source, consumer);
+ALTER TABLE ONLY eventing.jobs
+    ADD CONSTRAINT jobs_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.lag_samples
+    ADD CONSTRAINT lag_samples_pkey PRIMARY KEY (at);
+ALTER TABLE ONLY eventing.lane_cursors
+    ADD CONSTRAINT lane_cursors_pkey PRIMARY KEY (consumer, version);
+ALTER TABLE ONLY eventing.lanes
+    ADD CONSTRAINT lanes_pkey PRIMARY KEY (consumer, group_key, priority);
+ALTER TABLE ONLY eventing.letter_errors
+    ADD CONSTRAINT letter_errors_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.operations
+    ADD CONSTRAINT operations_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.pauses
+    ADD CONSTRAINT pauses_pkey PRIMARY KEY (consumer);
+ALTER TABLE ONLY eventing.queues
+    ADD CONSTRAINT queues_pkey PRIMARY KEY (consumer);
+ALTER TABLE ONLY eventing.rates
+    ADD CONSTRAINT rates_pkey PRIMARY KEY (consumer);
+ALTER TABLE ONLY eventing.rebuilds
+    ADD CONSTRAINT rebuilds_pkey PRIMARY KEY (projection);
+ALTER TABLE ONLY eventing.refused_events
+    ADD CONSTRAINT refused_events_pkey PRIMARY KEY ("position");
+ALTER TABLE ONLY eventing.refused_subjects
+    ADD CONSTRAINT refused_subjects_pkey PRIMARY KEY (service, subject);
+ALTER TABLE ONLY eventing.relays
+    ADD CONSTRAINT relays_pkey PRIMARY KEY (service);
+ALTER TABLE ONLY eventing.replays
+    ADD CONSTRAINT replays_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.saga_events
+    ADD CONSTRAINT saga_events_pkey PRIMARY KEY (consumer, subject, id);
+ALTER TABLE ONLY eventing.sagas
+    ADD CONSTRAINT sagas_pkey PRIMARY KEY (consumer, subject);
+ALTER TABLE ONLY eventing.samples
+    ADD CONSTRAINT samples_pkey PRIMARY KEY (consumer, at);
+ALTER TABLE ONLY eventing.schedules
+    ADD CONSTRAINT schedules_pkey PRIMARY KEY (consumer, name);
+ALTER TABLE ONLY eventing.schema_versions
+    ADD CONSTRAINT schema_versions_pkey PRIMARY KEY (version);
+ALTER TABLE ONLY eventing.streams
+    ADD CONSTRAINT streams_pkey PRIMARY KEY (category);
+ALTER TABLE ONLY eventing.streams
+    ADD CONSTRAINT streams_projection_key UNIQUE (projection);
+ALTER TABLE ONLY eventing.timer_requests
+    ADD CONSTRAINT timer_requests_pkey PRIMARY KEY (key, service);
+ALTER TABLE ONLY eventing.timers
+    ADD CONSTRAINT timers_key PRIMARY KEY (key, service);
+ALTER TABLE ONLY eventing.tries
+    ADD CONSTRAINT tries_body PRIMARY KEY (body_hash, service);
+ALTER TABLE ONLY public.migrations
+    ADD CONSTRAINT "PK_8c82d7f526340ab734260ea46be" PRIMARY KEY (id);
+ALTER TABLE ONLY public.ordermill_origin
+    ADD CONSTRAINT ordermill_origin_pkey PRIMARY KEY (url_database);
+ALTER TABLE ONLY public.rate_limits
+    ADD CONSTRAINT rate_limits_pkey PRIMARY KEY (key);
+ALTER TABLE ONLY public.sessions
+    ADD CONSTRAINT sessions_pkey PRIMARY KEY (id_digest);
+ALTER TABLE ONLY public.sign_ins
+    ADD CONSTRAINT sign_ins_pkey PRIMARY KEY (state_digest);
+CREATE INDEX answers_answered_at ON eventing.answers USING btree (answered_at);
+CREATE INDEX dead_letters_parked_at ON eventing.dead_letters USING btree (parked_at, letter_id);
+CREATE INDEX event_log_appended_at ON eventing.event_log USING brin (appended_at) WITH (autosummarize='on');
+CREATE INDEX event_log_expiring ON eventing.event_log USING btree (appended_at) WHERE (stream IS NULL);
+CREATE INDEX event_log_subject ON eventing.event_log USING btree (subject) WHERE (stream IS NULL);
+CREATE INDEX event_log_transaction ON eventing.event_log USING btree (transaction_id, "position");
+CREATE INDEX fired_timers_fired_at ON eventing.fired_timers USING btree (fired_at);
+CREATE INDEX group_lanes_due ON eventing.group_lanes USING btree (consumer, priority, due) WHERE isfinite(due);
+CREATE INDEX group_rates_not_before ON eventing.group_rates USING btree (not_before);
+CREATE INDEX held_events_event ON eventing.held_events USING btree (event_id);
+CREATE INDEX held_subjects_due ON eventing.held_subjects USING btree (consumer, due);
+CREATE INDEX held_subjects_failed ON eventing.held_subjects USING btree (consumer, letter_id) WHERE (error IS NOT NULL);
+CREATE INDEX inbox_handled_at ON eventing.inbox USING btree (handled_at);
+CREATE INDEX job_results_cancelled ON eventing.job_results USING btree (consumer) WHERE is_new_cancellation;
+CREATE INDEX job_results_ended_at ON eventing.job_results USING btree (ended_at);
+CREATE INDEX jobs_due ON eventing.jobs USING btree (consumer, due, id) WHERE (key IS NULL);
+CREATE INDEX jobs_event ON eventing.jobs USING btree (event_id) WHERE (source IS NOT NULL);
+CREATE UNIQUE INDEX jobs_key ON eventing.jobs USING btree (key, service) WHERE (key IS NOT NULL);
+CREATE INDEX jobs_lane ON eventing.jobs USING btree (consumer, priority, group_key, due, id) WHERE (priority IS NOT NULL);
+CREATE INDEX jobs_timers_due ON eventing.jobs USING btree (consumer, due, id) WHERE (key IS NOT NULL);
+CREATE INDEX jobs_timers_subject ON eventing.jobs USING btree (subject) WHERE (key IS NOT NULL);
+CREATE INDEX jobs_turn ON eventing.jobs USING btree (consumer, group_key) WHERE (turn IS NOT NULL);
+CREATE INDEX lanes_due ON eventing.lanes USING btree (consumer, priority, due) WHERE isfinite(due);
+CREATE INDEX letter_errors_redriven_at ON eventing.letter_errors USING btree (redriven_at);
+CREATE INDEX operations_at ON eventing.operations USING btree (at, id);
+CREATE INDEX operations_event_id ON eventing.operations USING btree (event_id);
+CREATE INDEX refused_events_subject ON eventing.refused_events USING btree (service, subject, "position");
+CREATE INDEX refused_subjects_due ON eventing.refused_subjects USING btree (service, due);
+CREATE INDEX replays_open ON eventing.replays USING btree (service, consumer, created_at, id) WHERE (outcome IS NULL);
+CREATE INDEX saga_events_stored_at ON eventing.saga_events USING btree (stored_at);
+CREATE INDEX sagas_ended_at ON eventing.sagas USING btree (ended_at) WHERE (ended_at IS NOT NULL);
+CREATE INDEX sagas_not_started ON eventing.sagas USING btree (since) WHERE (started_at IS NULL);
+CREATE INDEX sagas_step ON eventing.sagas USING btree (consumer, step, since, subject) WHERE (step <> ''::text);
+CREATE INDEX samples_at ON eventing.samples USING btree (at);
+CREATE INDEX timers_due ON eventing.timers USING btree (service, due);
+CREATE INDEX timers_subject ON eventing.timers USING btree (subject);
+CREATE INDEX sessions_by_use ON public.sessions USING btree (used_at);
+CREATE TRIGGER check_positions BEFORE INSERT ON eventing.event_log FOR EACH STATEMENT WHEN ((current_setting('eventing.positions'::text, true) IS DISTINCT FROM 'checked'::text)) EXECUTE FUNCTION eventing.check_positions();
+CREATE TRIGGER forward_lane BEFORE INSERT ON eventing.lanes FOR EACH ROW WHEN (((new.priority >= 0) AND (new.due <> '1970-01-01 00:00:00+00'::timestamp with time zone))) EXECUTE FUNCTION eventing.forward_lane();
+CREATE TRIGGER keep_refused BEFORE DELETE ON eventing.event_log FOR EACH ROW EXECUTE FUNCTION eventing.keep_refused();
+CREATE CONSTRAINT TRIGGER on_timer_request AFTER INSERT ON eventing.timer_requests DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN ((new.id <> '00000000-0000-0000-0000-000000000000'::uuid)) EXECUTE FUNCTION eventing.on_timer_request();
+ALTER TABLE ONLY eventing.saga_events
+    ADD CONSTRAINT saga_events_consumer_subject_fkey FOREIGN KEY (consumer, subject) REFERENCES eventing.sagas(consumer, subject) ON DELETE CASCADE;
+GRANT SELECT ON TABLE public.ordermill_origin TO PUBLIC;
+\connect ordermill_order
+
+-- Dumped from database version 18.6
+-- Dumped by pg_dump version 18.6
+
+SET statement_timeout = 0;
+SET lock_timeout = 0;
+SET idle_in_transaction_session_timeout = 0;
+SET client_encoding = 'UTF8';
+SET standard_conforming_strings = on;
+SELECT pg_catalog.set_config('search_path', '', false);
+SET check_function_bodies = false;
+SET xmloption = content;
+SET client_min_messages = warning;
+SET row_security = off;
+CREATE SCHEMA eventing;
+CREATE TYPE eventing.claim_request AS (
+	claim uuid,
+	lease_ms double precision,
+	max_jobs integer,
+	max_bytes integer,
+	since timestamp with time zone,
+	since_id text
+);
+CREATE TYPE eventing.claimed_job AS (
+	key text,
+	id text,
+	due timestamp with time zone,
+	rounds integer,
+	state text,
+	first_failed_at timestamp with time zone,
+	was_claimed boolean,
+	body text,
+	envelope text
+);
+CREATE TYPE eventing.held_job AS (
+	key text,
+	id text,
+	claim uuid,
+	error text
+);
+CREATE TYPE eventing.job_change AS (
+	key text,
+	id text,
+	claim uuid,
+	rounds integer,
+	new_rounds integer,
+	error text,
+	clears_error boolean,
+	state text,
+	ends_any_claim boolean,
+	new_claim uuid,
+	lease_ms double precision,
+	delay_ms double precision,
+	is_held boolean,
+	letter_id uuid
+);
+CREATE TYPE eventing.start_report AS (
+	group_key text,
+	turn uuid,
+	ago_ms double precision
+);
+CREATE TYPE eventing.lane_request AS (
+	consumer text,
+	is_timers boolean,
+	claim uuid,
+	lease_ms double precision,
+	max_jobs integer,
+	max_bytes integer,
+	max_per_turn integer,
+	max_per_subject integer,
+	busy_subjects text[],
+	max_running integer,
+	spacing_ms double precision,
+	reports_starts boolean,
+	has_unique_ids boolean,
+	freed_groups text[],
+	returned_groups text[],
+	starts eventing.start_report[]
+);
+CREATE TYPE eventing.reader AS (
+	consumer text,
+	only_types text[],
+	except_types text[],
+	only_redriven_runs boolean
+);
+CREATE FUNCTION eventing.add_event_to_inbox(of_consumer text, of_instance text, of_source text, of_id text, time_ms double precision, of_tries integer, skips_cancelled boolean) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET lock_timeout TO '250ms'
+    AS $$
+declare
+  -- An assignment is cheaper than PERFORM, which starts a query.
+  locked text := pg_advisory_xact_lock_shared(1868000006, hashtext(of_instance));
+begin
+  if skips_cancelled and eventing.is_cancelled(of_consumer, of_source, of_id) then
+    return false;
+  end if;
+  insert into eventing.inbox (service, source, id, event_time, tries)
+  values (of_consumer, of_source, of_id, to_timestamp(time_ms / 1000), of_tries) on conflict do nothing;
+  return found;
+end $$;
+CREATE FUNCTION eventing.add_to_inbox(of_consumer text, of_instance text, records json) RETURNS TABLE(added_source text, added_id text)
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET lock_timeout TO '250ms'
+    SET plan_cache_mode TO 'force_generic_plan'
+    AS $$
+begin
+  perform pg_advisory_xact_lock_shared(1868000006, hashtext(of_instance));
+  return query
+    insert into eventing.inbox (service, source, id, event_time, tries)
+    select of_consumer, source, id, to_timestamp(time / 1000), tries
+    from json_to_recordset(records) as record (source text, id text, time float8, tries integer) order by source, id
+    on conflict do nothing returning source, id;
+end $$;
+
+
+SET default_tablespace = '';
+
+SET default_table_access_method = heap;
+CREATE TABLE eventing.timer_requests (
+    key text NOT NULL,
+    service text NOT NULL,
+    id uuid NOT NULL,
+    consumer text,
+    due timestamp with time zone NOT NULL,
+    type text NOT NULL,
+    subject text NOT NULL,
+    data jsonb,
+    metadata jsonb,
+    body bytea,
+    envelope text
+);
+CREATE FUNCTION eventing.apply_timer_request(timer eventing.timer_requests) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  named_id uuid;
+begin
+  delete from eventing.timer_requests where key = timer.key and service = timer.service and id = timer.id;
+  if not found then
+    return;
+  end if;
+
+  perform eventing.take_timer_key(timer.service, timer.key, false, false);
+  perform from eventing.timers
+  where key = timer.key and coalesce(service = timer.service, false)
+    and isfinite(due) and (claimed_until is null or starts_with(metadata ->> '_under', claim::text));
+  if found then
+    return;
+  end if;
+  named_id := eventing.lock_named_timer(timer.service, timer.key);
+  perform from eventing.jobs
+  where id = named_id and (claimed_until is null or starts_with(envelope::json ->> 'under', claim::text) or strpos(envelope, '"repeat":{') > 0);
+  if found then
+    return;
+  end if;
+
+  if timer.consumer is null then
+    perform eventing.write_default_timer(timer, true);
+  else
+    perform eventing.write_named_timer(timer, true);
+  end if;
+end $$;
+CREATE FUNCTION eventing.body_of_run(body bytea, run_id uuid, planned_time text) RETURNS bytea
+    LANGUAGE sql STABLE
+    AS $$
+  select convert_to(
+    regexp_replace(
+      regexp_replace(convert_from(body, 'UTF8'), '(?<=[{,]"id":")[^"]*', run_id::text),
+      '(?<=[{,]"time":")[^"]*', planned_time),
+    'UTF8')
+$$;
+CREATE FUNCTION eventing.cancel_timer(of_service text, of_key text) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+declare
+  was_requested boolean := eventing.withdraw_timer_requests(of_service, of_key);
+  was_deleted boolean := eventing.take_timer_key(of_service, of_key, true, true);
+begin
+  return was_requested or was_deleted;
+end $$;
+CREATE FUNCTION eventing.check_positions() RETURNS trigger
+    LANGUAGE plpgsql SECURITY DEFINER
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+begin
+  perform eventing.repair_positions();
+  perform set_config('eventing.positions', 'checked', false);
+  return null;
+end $$;
+CREATE FUNCTION eventing.claim_events(reader eventing.reader, request eventing.claim_request) RETURNS SETOF eventing.claimed_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  since_id uuid := request.since_id;
+  job record;
+  claimed_ids uuid[];
+  bytes bigint := 0;
+begin
+  for job in
+    select id, due, rounds, postponed, first_failed_at, claimed_until, body, envelope from eventing.jobs
+    where consumer = reader.consumer and key is null and (due, id) >= (request.since, since_id) and due <= now()
+      and (claimed_until is null or claimed_until < now())
+      and (reader.only_redriven_runs is null or (type = subject and service is null))
+    order by due, id limit request.max_jobs for update skip locked
+  loop
+    return next row(job.id::text, job.id::text, job.due, job.rounds, job.postponed, job.first_failed_at, job.claimed_until is not null,
+      encode(job.body, 'base64'), job.envelope);
+    claimed_ids := claimed_ids || job.id;
+    bytes := bytes + octet_length(job.body);
+    exit when bytes >= request.max_bytes;
+  end loop;
+
+  update eventing.jobs set claim = request.claim, claimed_until = now() + request.lease_ms * interval '1 ms' where id = any (claimed_ids);
+
+  return next eventing.next_due_at((
+    select due from eventing.jobs
+    where consumer = reader.consumer and key is null and due > now() and due < now() + interval '2 s'
+    order by due limit 1));
+end $$;
+CREATE FUNCTION eventing.claim_from_lanes(of_consumer text, of_priorities integer[], woken text[], new_claim uuid, claim_ms double precision, most integer, most_bytes integer, per_turn integer, most_running integer, spacing_ms double precision) RETURNS text
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+declare
+  request eventing.lane_request;
+  result text;
+begin
+  request.consumer := of_consumer;
+  request.is_timers := 10 = any (of_priorities);
+  request.claim := new_claim;
+  request.lease_ms := claim_ms;
+  request.max_jobs := most;
+  request.max_bytes := most_bytes;
+  request.max_per_turn := per_turn;
+  request.max_per_subject := most;
+  request.busy_subjects := '{}';
+  request.max_running := most_running;
+  request.spacing_ms := claim_from_lanes.spacing_ms;
+  request.reports_starts := false;
+  request.has_unique_ids := false;
+  request.freed_groups := '{}';
+  request.returned_groups := woken;
+  request.starts := '{}';
+  result := eventing.claim_lanes(request);
+  insert into eventing.lanes (consumer, group_key, priority, due) values (of_consumer, '', of_priorities[1], 'epoch') on conflict do nothing;
+  return result;
+end $$;
+CREATE FUNCTION eventing.claim_lanes(request eventing.lane_request) RETURNS text
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_bitmapscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  cursors eventing.lane_cursors := eventing.lock_lanes(request.consumer, '{}');
+  moment timestamptz := cursors.locked_at;
+  is_limited boolean := request.max_running is not null or request.spacing_ms is not null;
+  of_priority smallint;
+  lane eventing.group_lanes;
+  obstacle record;
+  taken record;
+  -- The jobs of all turns are claimed by one update at the end, which is much cheaper than one for each.
+  claimed_rows tid[] := '{}';
+  claimed_ids uuid[] := '{}';
+  claimed_turns uuid[] := '{}';
+  reclaimed_ids uuid[] := '{}';
+  claimed_subjects text[] := '{}';
+  claimed_events bigint[] := '{}';
+  turns_by_id jsonb;
+  bytes bigint := 0;
+  idle_visits integer := 0;
+  has_yielded boolean := false;
+  skipping_lanes integer := 0;
+  has_more boolean := false;
+begin
+  perform eventing.record_starts(request, moment);
+  perform eventing.wake_lanes(request, cursors.priorities, moment);
+
+  <<priorities>>
+  foreach of_priority in array cursors.priorities loop
+    continue when (of_priority = 10) <> request.is_timers;
+    loop
+      has_more := cardinality(claimed_ids) >= request.max_jobs or bytes >= request.max_bytes or idle_visits >= 1000;
+      exit priorities when has_more;
+
+      moment := greatest(clock_timestamp(), moment + interval '1 microsecond');
+      select * into lane from eventing.group_lanes
+      where consumer = request.consumer and priority = of_priority and isfinite(due) and due between cursors.reached[of_priority] and moment
+      order by due limit 1;
+      cursors.reached[of_priority] := coalesce(lane.due, moment);
+      exit when not found;
+
+      -- A lane that this claim has visited already is up to date, and lists jobs whose rows are not claimed yet.
+      if lane.written_at <= cursors.locked_at and lane.running <> '{}' then
+        lane := eventing.refresh_lane(lane, moment);
+      end if;
+
+      if is_limited then
+        obstacle := eventing.find_obstacle(request, cursors, lane, moment);
+        if obstacle.until is not null then
+          has_yielded := has_yielded or obstacle.is_rival;
+          idle_visits := idle_visits + 1;
+          lane.due := obstacle.until;
+          lane.waits_for := 'limit';
+          perform eventing.store_lane(lane, moment);
+          continue;
+        end if;
+      end if;
+
+      taken := eventing.take_turn(request, lane, moment,
+        least(request.max_per_turn, request.max_jobs - cardinality(claimed_ids)), request.max_bytes - bytes, claimed_ids, claimed_subjects, claimed_events,
+        skipping_lanes);
+      if taken.skipped > 0 then
+        skipping_lanes := skipping_lanes + 1;
+      end if;
+      if taken.ids = '{}' then
+        idle_visits := idle_visits + 1;
+        continue;
+      end if;
+      claimed_rows := claimed_rows || taken.row_ids;
+      claimed_ids := claimed_ids || taken.ids;
+      claimed_turns := claimed_turns || array_fill(taken.ids[1], array[cardinality(taken.ids)]);
+      reclaimed_ids := reclaimed_ids || taken.reclaimed_ids;
+      claimed_subjects := claimed_subjects || taken.subjects;
+      claimed_events := claimed_events || taken.events;
+      bytes := bytes + taken.bytes;
+      if request.spacing_ms is not null then
+        perform eventing.reserve_start(request, lane.group_key, taken.ids[1], moment);
+      end if;
+    end loop;
+  end loop;
+
+  turns_by_id := jsonb_object(claimed_ids::text[], claimed_turns::text[]);
+  -- A row that was changed or locked meanwhile is not claimed, and its lane finds it again when the claim would have expired.
+  update eventing.jobs
+  set claim = request.claim, claimed_until = moment + request.lease_ms * interval '1 ms', turn = (turns_by_id ->> id::text)::uuid
+  where ctid = any (array(select ctid from eventing.jobs where ctid = any (claimed_rows) for update skip locked));
+
+  update eventing.lane_cursors set reached = cursors.reached where consumer = cursors.consumer and version = cursors.version;
+  return json_build_object('claimed', claimed_ids, 'reclaimed', reclaimed_ids, 'hasYielded', has_yielded, 'hasSkipped', skipping_lanes > 0,
+    'nextMs', case when has_more then 0
+      else ceil(extract(epoch from eventing.first_due_lanes(request.consumer, request.is_timers) - clock_timestamp()) * 1000) end);
+end $$;
+CREATE FUNCTION eventing.claim_named_timers(reader eventing.reader, request eventing.claim_request) RETURNS SETOF eventing.claimed_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  since_id uuid := request.since_id;
+  timer record;
+  claimed_ids uuid[];
+  bytes bigint := 0;
+begin
+  for timer in
+    select key, id, due, rounds, postponed, first_failed_at, claimed_until, body, envelope from eventing.jobs
+    where consumer = reader.consumer and key is not null and (due, id) >= (request.since, since_id) and due <= now()
+      and (claimed_until is null or claimed_until < now())
+    order by due, id limit request.max_jobs for update skip locked
+  loop
+    return next row(timer.key, timer.id::text, timer.due, timer.rounds, timer.postponed, timer.first_failed_at, timer.claimed_until is not null,
+      encode(timer.body, 'base64'), timer.envelope);
+    claimed_ids := claimed_ids || timer.id;
+    bytes := bytes + octet_length(timer.body);
+    exit when bytes >= request.max_bytes;
+  end loop;
+
+  update eventing.jobs set claim = request.claim, claimed_until = now() + request.lease_ms * interval '1 ms' where id = any (claimed_ids);
+
+  return next eventing.next_due_at((
+    select due from eventing.jobs
+    where consumer = reader.consumer and key is not null and due > now() and due < now() + interval '2 s'
+    order by due limit 1));
+end $$;
+CREATE FUNCTION eventing.claim_ordered(reader eventing.reader, request eventing.claim_request) RETURNS SETOF eventing.claimed_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  held record;
+  event record;
+  bytes bigint := 0;
+begin
+  for held in
+    select id, head, due, rounds, postponed, first_failed_at, claim from eventing.held_subjects
+    where consumer = reader.consumer and due between request.since and now()
+    order by due limit request.max_jobs for update skip locked
+  loop
+    update eventing.held_subjects set claim = request.claim, due = now() + request.lease_ms * interval '1 ms' where id = held.id;
+    select body, envelope into event from eventing.held_events where subject_id = held.id and position = held.head;
+    return next row(held.id::text, held.head::text, held.due, held.rounds, held.postponed, held.first_failed_at, held.claim is not null,
+      encode(event.body, 'base64'), event.envelope);
+    bytes := bytes + coalesce(octet_length(event.body), 0);
+    exit when bytes >= request.max_bytes;
+  end loop;
+
+  return next eventing.next_due_at((
+    select due from eventing.held_subjects
+    where consumer = reader.consumer and due > now() and due < now() + interval '2 s'
+    order by due limit 1));
+end $$;
+CREATE FUNCTION eventing.claim_runs(reader eventing.reader, request eventing.claim_request) RETURNS SETOF eventing.claimed_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET jit TO 'off'
+    AS $$
+declare
+  schedule eventing.schedules;
+begin
+  for schedule in
+    select * from eventing.schedules
+    where consumer = reader.consumer and name = any (reader.only_types) and cardinality(runs) > 0 and coalesce(retry_at, runs[1]) <= now()
+      and (claimed_until is null or claimed_until < now())
+    order by coalesce(retry_at, runs[1]), name collate "C" limit request.max_jobs for update skip locked
+  loop
+    update eventing.schedules set claim = request.claim, claimed_until = now() + request.lease_ms * interval '1 ms'
+    where consumer = schedule.consumer and name = schedule.name;
+    return next row(schedule.name, (extract(epoch from schedule.runs[1]) * 1000)::bigint::text, coalesce(schedule.retry_at, schedule.runs[1]),
+      schedule.rounds, schedule.postponed, schedule.first_failed_at, schedule.claimed_until is not null, null::text, null::text);
+  end loop;
+
+  return next eventing.next_due_at((
+    select min(due) from eventing.schedules, coalesce(retry_at, runs[1], next_run) due
+    where consumer = reader.consumer and name = any (reader.only_types) and due > now() and due < now() + interval '2 s'));
+end $$;
+CREATE FUNCTION eventing.claim_timers(reader eventing.reader, request eventing.claim_request) RETURNS SETOF eventing.claimed_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  timer record;
+  bytes bigint := 0;
+begin
+  for timer in
+    select key, id, due, rounds, claimed_until, type, subject, data, metadata from eventing.timers
+    where service = reader.consumer and due between request.since and now() and (claimed_until is null or claimed_until < now())
+      and (reader.only_types is null or type = any (reader.only_types))
+      and (reader.except_types is null or type <> all (reader.except_types))
+    order by due limit request.max_jobs for update skip locked
+  loop
+    update eventing.timers set claim = request.claim, claimed_until = now() + request.lease_ms * interval '1 ms'
+    where key = timer.key and id = timer.id;
+    return next row(timer.key, timer.id::text, timer.due, timer.rounds, timer.metadata ->> '_postponed', null::timestamptz,
+      timer.claimed_until is not null, timer.data::text,
+      json_build_object('type', timer.type, 'subject', timer.subject, 'metadata', timer.metadata - '_postponed' - '_under')::text);
+    bytes := bytes + coalesce(octet_length(timer.data::text), 0);
+    exit when bytes >= request.max_bytes;
+  end loop;
+
+  return next eventing.next_due_at((
+    select due from eventing.timers
+    where service = reader.consumer and due > now() and due < now() + interval '2 s'
+      and (reader.only_types is null or type = any (reader.only_types))
+      and (reader.except_types is null or type <> all (reader.except_types))
+    order by due limit 1));
+end $$;
+CREATE FUNCTION eventing.defer_events(of_consumer text, changes eventing.job_change[]) RETURNS SETOF boolean
+    LANGUAGE sql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+  select eventing.defer_job(change) from unnest(changes) change
+$$;
+CREATE FUNCTION eventing.defer_job(change eventing.job_change) RETURNS boolean
+    LANGUAGE plpgsql
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  update eventing.jobs
+  set rounds = greatest(rounds, change.new_rounds),
+    error = case when not change.clears_error then coalesce(change.error, error) end,
+    postponed = case when rounds <= change.rounds then change.state else postponed end,
+    first_failed_at = coalesce(first_failed_at, case when change.error is not null then now() end)
+  where id = change.id::uuid and (claim = change.claim or rounds < change.new_rounds);
+  if not found then
+    return false;
+  end if;
+
+  update eventing.jobs
+  set claim = change.new_claim,
+    claimed_until = now() + change.lease_ms * interval '1 ms',
+    due = coalesce(now() + change.delay_ms * interval '1 ms', due),
+    turn = case when change.new_claim is not null then turn end
+  where id = change.id::uuid and (claim is null or claim = change.claim or change.ends_any_claim);
+  return found;
+end $$;
+CREATE FUNCTION eventing.defer_named_timers(of_consumer text, changes eventing.job_change[]) RETURNS SETOF boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  change eventing.job_change;
+begin
+  foreach change in array changes loop
+    perform from eventing.jobs where id = change.id::uuid for update skip locked;
+    if found then
+      return next eventing.defer_job(change);
+    else
+      return next false;
+    end if;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.defer_ordered(of_consumer text, changes eventing.job_change[]) RETURNS SETOF boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  change eventing.job_change;
+begin
+  perform eventing.lock_subjects(array(select key::uuid from unnest(changes)));
+  foreach change in array changes loop
+    update eventing.held_subjects
+    set rounds = greatest(rounds, change.new_rounds),
+      error = case when not change.clears_error then coalesce(change.error, error) end,
+      postponed = case when rounds <= change.rounds then change.state else postponed end,
+      first_failed_at = coalesce(first_failed_at, case when change.error is not null then now() end)
+    where id = change.key::uuid and (claim = change.claim or (rounds < change.new_rounds and head = change.id::bigint));
+    if not found then
+      return next false;
+      continue;
+    end if;
+
+    update eventing.held_subjects
+    set claim = change.new_claim,
+      due = case when change.is_held then 'infinity' else coalesce(now() + change.delay_ms * interval '1 ms', now()) end,
+      letter_id = change.letter_id
+    where id = change.key::uuid and (claim is null or claim = change.claim or change.ends_any_claim);
+    return next found;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.defer_runs(of_consumer text, changes eventing.job_change[]) RETURNS SETOF boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET jit TO 'off'
+    AS $$
+declare
+  change eventing.job_change;
+begin
+  perform eventing.lock_schedules(of_consumer, array(select key from unnest(changes)));
+  foreach change in array changes loop
+    update eventing.schedules
+    set rounds = greatest(rounds, change.new_rounds),
+      error = case when not change.clears_error then coalesce(change.error, error) end,
+      postponed = case when rounds <= change.rounds then change.state else postponed end,
+      first_failed_at = coalesce(first_failed_at, case when change.error is not null then now() end)
+    where consumer = of_consumer and name = change.key
+      and (claim = change.claim or (rounds < change.new_rounds and (extract(epoch from runs[1]) * 1000)::bigint = change.id::bigint));
+    if not found then
+      return next false;
+      continue;
+    end if;
+
+    update eventing.schedules
+    set claim = change.new_claim,
+      claimed_until = now() + change.lease_ms * interval '1 ms',
+      retry_at = coalesce(now() + change.delay_ms * interval '1 ms', retry_at)
+    where consumer = of_consumer and name = change.key and (claim is null or claim = change.claim or change.ends_any_claim);
+    return next found;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.defer_timers(of_consumer text, changes eventing.job_change[]) RETURNS SETOF boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  change eventing.job_change;
+  planned timestamptz;
+  new_metadata jsonb;
+  stored_rounds integer;
+begin
+  foreach change in array changes loop
+    select due + coalesce((select offset_ms from eventing.clock), 0) * interval '1 ms', metadata, rounds
+    into planned, new_metadata, stored_rounds from eventing.timers
+    where key = change.key and id = change.id::uuid and (claim = change.claim or rounds < change.new_rounds) for update skip locked;
+    if not found then
+      return next false;
+      continue;
+    end if;
+
+    -- Event-sourced services store no planned time, so it is saved before the column due changes.
+    new_metadata := jsonb_build_object('time', to_char(planned at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"')) || new_metadata;
+    if stored_rounds <= change.rounds then
+      new_metadata := (new_metadata - '_postponed') || jsonb_strip_nulls(jsonb_build_object('_postponed', change.state::jsonb));
+    end if;
+    update eventing.timers
+    set rounds = greatest(rounds, change.new_rounds),
+      error = case when not change.clears_error then coalesce(change.error, error) end,
+      metadata = new_metadata
+    where key = change.key and id = change.id::uuid;
+
+    update eventing.timers
+    set claim = change.new_claim,
+      claimed_until = now() + change.lease_ms * interval '1 ms',
+      due = case when change.is_held then 'infinity' else coalesce(now() + change.delay_ms * interval '1 ms', due) end
+    where key = change.key and id = change.id::uuid and (claim is null or claim = change.claim or change.ends_any_claim);
+    return next found;
+  end loop;
+end $$;
+CREATE TABLE eventing.jobs (
+    id uuid DEFAULT gen_random_uuid() NOT NULL,
+    consumer text NOT NULL,
+    due timestamp with time zone DEFAULT now() NOT NULL,
+    claim uuid,
+    claimed_until timestamp with time zone,
+    rounds integer DEFAULT 0 NOT NULL,
+    error text,
+    first_failed_at timestamp with time zone,
+    postponed text,
+    event_id text NOT NULL,
+    type text NOT NULL,
+    subject text NOT NULL,
+    body bytea NOT NULL,
+    envelope text NOT NULL,
+    service text,
+    key text,
+    priority smallint,
+    group_key text,
+    source text,
+    turn uuid
+);
+CREATE FUNCTION eventing.end_of_rate_limit(job eventing.jobs) RETURNS timestamp with time zone
+    LANGUAGE sql STABLE
+    AS $$
+  select nullif(not_before, 'infinity') from eventing.group_rates
+  where consumer = job.consumer and group_key = job.group_key order by written_at desc limit 1
+$$;
+CREATE FUNCTION eventing.envelope_under(envelope text, note text) RETURNS text
+    LANGUAGE sql IMMUTABLE
+    AS $_$
+  select regexp_replace(envelope, '(,"under":"[^"]*")?[}]$', '') || coalesce(',"under":"' || note || '"', '') || '}'
+$_$;
+CREATE FUNCTION eventing.find_default_timers(of_keys text[], of_ids text[]) RETURNS TABLE(timer_id text, timer_key text, timer_subject text, timer_claim uuid, is_repeating boolean)
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    SET plan_cache_mode TO 'force_generic_plan'
+    AS $$
+begin
+  return query
+    select wanted, key, subject, claim, false
+    from eventing.timers,
+      unnest(array[id::text, case when starts_with(metadata ->> '_under', claim::text) then split_part(metadata ->> '_under', ' ', 2) end]) wanted
+    where key = any (of_keys) and wanted = any (of_ids);
+end $$;
+CREATE FUNCTION eventing.find_named_timers(of_keys text[], of_ids text[]) RETURNS TABLE(timer_id text, timer_key text, timer_subject text, timer_claim uuid, is_repeating boolean)
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    SET plan_cache_mode TO 'force_generic_plan'
+    AS $$
+declare
+  row_ids uuid[] := eventing.find_timer_ids(of_keys);
+begin
+  return query
+    select wanted, key, subject, claim, wanted = id::text and strpos(envelope, '"repeat":{') > 0
+    from eventing.jobs,
+      unnest(array[id::text, case when starts_with(envelope::json ->> 'under', claim::text) then split_part(envelope::json ->> 'under', ' ', 2) end]) wanted
+    where id = any (row_ids) and wanted = any (of_ids);
+end $$;
+CREATE FUNCTION eventing.find_next_start(request eventing.lane_request, of_group text, running_turns uuid[], first_claim_ends timestamp with time zone, moment timestamp with time zone) RETURNS timestamp with time zone
+    LANGUAGE plpgsql
+    AS $$
+declare
+  spacing interval := request.spacing_ms * interval '1 ms';
+  rate eventing.group_rates;
+begin
+  select * into rate from eventing.group_rates where consumer = request.consumer and group_key = of_group order by written_at desc limit 1;
+  if rate.not_before = 'infinity' and rate.turn = any (running_turns) then
+    return first_claim_ends;
+  end if;
+
+  -- The turn has ended without a report, so it may have started just now. A late report corrects this.
+  if rate.not_before = 'infinity' then
+    perform eventing.store_rate(request.consumer, of_group, moment + spacing, rate.turn, moment);
+    return moment + spacing;
+  end if;
+
+  -- A deploy may have relaxed the limit since the row was written.
+  rate.not_before := least(rate.not_before, rate.written_at + spacing);
+  return case when rate.not_before > moment then rate.not_before end;
+end $$;
+CREATE TABLE eventing.group_lanes (
+    consumer text NOT NULL,
+    group_key text NOT NULL,
+    priority smallint NOT NULL,
+    written_at timestamp with time zone NOT NULL,
+    due timestamp with time zone NOT NULL,
+    waits_for text,
+    since timestamp with time zone NOT NULL,
+    since_id uuid DEFAULT '00000000-0000-0000-0000-000000000000'::uuid NOT NULL,
+    checked_at timestamp with time zone DEFAULT now() NOT NULL,
+    last_turn_at timestamp with time zone DEFAULT '-infinity'::timestamp with time zone NOT NULL,
+    running text[] DEFAULT '{}'::text[] NOT NULL,
+    turns uuid[] DEFAULT '{}'::uuid[] NOT NULL,
+    first_claim_ends timestamp with time zone
+);
+CREATE TABLE eventing.lane_cursors (
+    consumer text NOT NULL,
+    version bigint NOT NULL,
+    locked_at timestamp with time zone DEFAULT now() NOT NULL,
+    priorities smallint[] DEFAULT '{}'::smallint[] NOT NULL,
+    reached timestamp with time zone[] DEFAULT array_fill('-infinity'::timestamp with time zone, ARRAY[11], ARRAY[0]) NOT NULL
+);
+CREATE FUNCTION eventing.find_obstacle(request eventing.lane_request, cursors eventing.lane_cursors, lane eventing.group_lanes, moment timestamp with time zone, OUT until timestamp with time zone, OUT is_rival boolean) RETURNS record
+    LANGUAGE plpgsql
+    AS $$
+declare
+  other eventing.group_lanes;
+  turns uuid[] := lane.turns;
+  first_claim_ends timestamptz := lane.first_claim_ends;
+  own_last_turn timestamptz := lane.last_turn_at;
+  rival_last_turn timestamptz := '-infinity';
+  rival eventing.group_lanes;
+  urgent eventing.group_lanes;
+begin
+  is_rival := false;
+  if cardinality(cursors.priorities) > 1 then
+    for other in select * from eventing.lanes_of_group(lane.consumer, lane.group_key, array_remove(cursors.priorities, lane.priority)) loop
+      if other.written_at <= cursors.locked_at and other.running <> '{}' then
+        other := eventing.refresh_lane(other, moment);
+      end if;
+      turns := turns || other.turns;
+      first_claim_ends := least(first_claim_ends, other.first_claim_ends);
+      if (other.priority = 10) = (lane.priority = 10) then
+        own_last_turn := greatest(own_last_turn, other.last_turn_at);
+        if other.priority > lane.priority and (other.due <= moment or other.waits_for = 'limit') then
+          urgent := other;
+        end if;
+      else
+        rival_last_turn := greatest(rival_last_turn, other.last_turn_at);
+        -- A lane that has been due for longer has no worker with a free slot.
+        if other.due between moment - interval '3 s' and moment or (other.due > moment and other.waits_for = 'limit') then
+          rival := other;
+        end if;
+      end if;
+    end loop;
+  end if;
+
+  -- A slow claim may have read that time a while ago, and a lane that is stored with a past time could lie behind the cursor forever.
+  first_claim_ends := greatest(first_claim_ends, moment + interval '100 ms');
+  if request.spacing_ms is not null then
+    until := eventing.find_next_start(request, lane.group_key, turns, first_claim_ends, moment);
+  end if;
+  if until is null and cardinality(turns) >= request.max_running then
+    until := first_claim_ends;
+  end if;
+  if until is not null then
+    return;
+  end if;
+
+  -- The group has room, which goes to its more urgent jobs first. Timers and events take turns for the last of it, and timers begin.
+  if rival.due is not null and (request.spacing_ms is not null or cardinality(turns) = request.max_running - 1) then
+    is_rival := rival_last_turn < own_last_turn or (rival_last_turn = own_last_turn and rival.priority = 10);
+  end if;
+  if is_rival then
+    urgent := rival;
+  end if;
+  if urgent.due > moment then
+    urgent.due := moment;
+    perform eventing.store_lane(urgent, moment);
+  end if;
+  if urgent.due is not null then
+    until := moment + interval '50 ms';
+  end if;
+end $$;
+CREATE FUNCTION eventing.find_timer_ids(of_keys text[]) RETURNS uuid[]
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_sort TO 'off'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    SET plan_cache_mode TO 'force_generic_plan'
+    AS $$
+begin
+  return array(select id from eventing.jobs where key = any (of_keys) order by key);
+end $$;
+CREATE FUNCTION eventing.find_unsorted(of_consumer text, is_timers boolean, since timestamp with time zone, since_id uuid) RETURNS TABLE(job_id uuid, job_due timestamp with time zone, job_body text, job_envelope text)
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_bitmapscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  max_passed constant integer := 10000;
+  max_jobs constant integer := 500;
+  max_bytes constant integer := 4 * 1024 * 1024;
+  job record;
+  jobs integer := 0;
+  bytes bigint := 0;
+begin
+  for job in
+    select * from (
+      select *, row_number() over () = max_passed as is_last from (
+        (select id, due, priority, body, envelope from eventing.jobs
+         where not is_timers and consumer = of_consumer and key is null and (due, id) >= (since, since_id) and due <= now()
+         order by due, id limit max_passed)
+        union all
+        (select id, due, priority, body, envelope from eventing.jobs
+         where is_timers and consumer = of_consumer and key is not null and (due, id) >= (since, since_id) and due <= now()
+         order by due, id limit max_passed)) ahead) numbered
+    where priority is null or is_last
+  loop
+    if job.priority is null then
+      return query values (job.id, job.due, encode(job.body, 'base64'), job.envelope);
+      jobs := jobs + 1;
+      bytes := bytes + octet_length(job.body);
+    end if;
+    if job.is_last or jobs >= max_jobs or bytes >= max_bytes then
+      return query values (job.id, job.due, null::text, null::text);
+      return;
+    end if;
+  end loop;
+  return query values (null::uuid, eventing.first_due_unsorted(of_consumer, is_timers, now() + interval '1 microsecond'), null::text, null::text);
+end $$;
+CREATE FUNCTION eventing.finish_events(of_consumer text, held eventing.held_job[]) RETURNS SETOF eventing.held_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  same_claim record;
+begin
+  for same_claim in select claim, array_agg(id::uuid) as ids from unnest(held) group by claim loop
+    return query
+      delete from eventing.jobs where id = any (same_claim.ids) and claim = same_claim.claim
+      returning id::text, id::text, claim, null::text;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.finish_named_timers(of_consumer text, held eventing.held_job[]) RETURNS SETOF eventing.held_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+  timer record;
+begin
+  foreach job in array held loop
+    delete from eventing.jobs
+    where id = (select id from eventing.jobs where id = job.id::uuid and claim = job.claim for update skip locked)
+    returning subject, id, consumer, key, type into timer;
+    continue when not found;
+
+    insert into eventing.fired_timers (subject, id, consumer, key, type)
+    values (timer.subject, timer.id, timer.consumer, timer.key, timer.type) on conflict do nothing;
+    return next job;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.finish_ordered(of_consumer text, held eventing.held_job[]) RETURNS SETOF eventing.held_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+  finished_position bigint;
+begin
+  perform eventing.lock_subjects(array(select key::uuid from unnest(held)));
+  foreach job in array held loop
+    update eventing.held_subjects
+    set head = head + 1, due = now(), claim = null, rounds = 0, error = null, first_failed_at = null, letter_id = null, postponed = null
+    where id = job.key::uuid and claim = job.claim and head < tail
+    returning head - 1 into finished_position;
+    if not found then
+      delete from eventing.held_subjects where id = job.key::uuid and claim = job.claim returning head into finished_position;
+    end if;
+    continue when not found;
+
+    delete from eventing.held_events where subject_id = job.key::uuid and position = finished_position;
+    return next job;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.finish_runs(of_consumer text, held eventing.held_job[]) RETURNS SETOF eventing.held_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+begin
+  perform eventing.lock_schedules(of_consumer, array(select key from unnest(held)));
+  foreach job in array held loop
+    update eventing.schedules
+    set claim = null, claimed_until = null, retry_at = null, runs = runs[2:], rounds = 0, error = null, first_failed_at = null, postponed = null,
+      last_run = runs[1], last_ended_at = now(), last_error = left(job.error, 2000)
+    where consumer = of_consumer and name = job.key and claim = job.claim;
+    if found then
+      return next job;
+    end if;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.fire_default_timer(of_key text, of_id uuid, of_subject text, of_claim uuid, may_be_replaced boolean) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  timer record;
+begin
+  delete from eventing.timers where key = of_key and coalesce(id = of_id, false) returning service, type into timer;
+  if found then
+    insert into eventing.fired_timers (subject, id, consumer, key, type)
+    values (of_subject, of_id, timer.service, of_key, timer.type) on conflict do nothing;
+    return true;
+  end if;
+  if may_be_replaced then
+    -- No later step settles a timer of the default consumer, so its successor is released here.
+    update eventing.timers set claim = null, claimed_until = null where key = of_key and claim = of_claim and claimed_until is not null;
+    if found then
+      return true;
+    end if;
+  end if;
+  return exists (select from eventing.fired_timers where subject = of_subject and id = of_id);
+end $$;
+CREATE FUNCTION eventing.fire_named_timer(of_key text, of_id uuid, of_subject text, of_claim uuid, may_be_replaced boolean, keeps_row boolean) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  timer record;
+  row_ids uuid[];
+begin
+  if keeps_row then
+    select consumer, type into timer from eventing.jobs where id = of_id for update;
+  else
+    delete from eventing.jobs where id = of_id returning consumer, type into timer;
+  end if;
+  if found then
+    insert into eventing.fired_timers (subject, id, consumer, key, type)
+    values (of_subject, of_id, timer.consumer, of_key, timer.type) on conflict do nothing;
+    return true;
+  end if;
+  if may_be_replaced then
+    row_ids := eventing.find_timer_ids(array[of_key]);
+    if exists (select from eventing.jobs where id = any (row_ids) and claim = of_claim and claimed_until is not null) then
+      -- From now on, find_named_timers no longer finds the timer that has fired.
+      update eventing.jobs set envelope = replace(envelope, ' ' || of_id::text, '')
+      where id = any (row_ids) and strpos(envelope, ' ' || of_id::text) > 0;
+      return true;
+    end if;
+  end if;
+  return exists (select from eventing.fired_timers where subject = of_subject and id = of_id);
+end $$;
+CREATE FUNCTION eventing.first_due_events(reader eventing.reader, since timestamp with time zone) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select due from eventing.jobs
+    where consumer = reader.consumer and key is null and due >= since and due < now() + interval '2 s'
+      and (claimed_until is null or claimed_until < now())
+      and (reader.only_redriven_runs is null or (type = subject and service is null))
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.first_due_lanes(of_consumer text, is_timers boolean) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_bitmapscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  cursors eventing.lane_cursors;
+begin
+  select * into cursors from eventing.lane_cursors where consumer = of_consumer order by version desc limit 1;
+  return (
+    select min(lane.due) from unnest(cursors.priorities) wanted, lateral (
+      select due from eventing.group_lanes
+      where consumer = of_consumer and priority = wanted and isfinite(due)
+        and due >= least(cursors.reached[wanted], now()) and due < now() + interval '2 s'
+      order by due limit 1) lane
+    where (wanted = 10) = is_timers);
+end $$;
+CREATE FUNCTION eventing.first_due_named_timers(reader eventing.reader, since timestamp with time zone) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select due from eventing.jobs
+    where consumer = reader.consumer and key is not null and due >= since and due < now() + interval '2 s'
+      and (claimed_until is null or claimed_until < now())
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.first_due_ordered(reader eventing.reader, since timestamp with time zone) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select due from eventing.held_subjects
+    where consumer = reader.consumer and due >= since and due < now() + interval '2 s'
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.first_due_runs(reader eventing.reader, since timestamp with time zone) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select min(due) from eventing.schedules, coalesce(retry_at, runs[1], next_run) due
+    where consumer = reader.consumer and name = any (reader.only_types) and due < now() + interval '2 s'
+      and (claimed_until is null or claimed_until < now()));
+end $$;
+CREATE FUNCTION eventing.first_due_timers(reader eventing.reader, since timestamp with time zone) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select due from eventing.timers
+    where service = reader.consumer and due >= since and due < now() + interval '2 s' and (claimed_until is null or claimed_until < now())
+      and (reader.only_types is null or type = any (reader.only_types))
+      and (reader.except_types is null or type <> all (reader.except_types))
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.first_due_unsorted(of_consumer text, is_timers boolean, since timestamp with time zone) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_bitmapscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  if is_timers then
+    return (
+      select due from eventing.jobs
+      where consumer = of_consumer and key is not null and priority is null and due >= since and due < now() + interval '2 s'
+      order by due limit 1);
+  end if;
+  return (
+    select due from eventing.jobs
+    where consumer = of_consumer and key is null and priority is null and due >= since and due < now() + interval '2 s'
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.forget_failed_job(of_source text, of_id text, of_type text) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    SET plan_cache_mode TO 'force_generic_plan'
+    AS $$
+begin
+  if not (has_table_privilege('eventing.job_results', 'delete') and has_table_privilege('eventing.consumers', 'select')) then
+    return false;
+  end if;
+  delete from eventing.job_results
+  where event_id = of_id and source = of_source and state = 'failed'
+    and (select eventing.matches_patterns(patterns, of_type) from eventing.consumers where consumer = job_results.consumer);
+  return found;
+end $$;
+CREATE FUNCTION eventing.forward_lane() RETURNS trigger
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+begin
+  perform eventing.open_lanes(new.consumer, array[new.group_key], array[new.priority], array[new.due]);
+  return null;
+end $$;
+CREATE FUNCTION eventing.has_attributes(body bytea, attributes jsonb) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+begin
+  begin
+    return convert_from(body, 'UTF8')::jsonb @> attributes;
+  exception when data_exception then
+    return regexp_replace(convert_from(body, 'UTF8'), '(' || repeat(chr(92), 2) || 'u)(0000|[dD][89a-fA-F]..)', chr(92) || '1fffd', 'g')::jsonb
+      @> attributes;
+  end;
+exception when data_exception or statement_too_complex then
+  return false;
+end $$;
+CREATE FUNCTION eventing.has_open_events(of_consumer text, is_paused boolean, max_rounds integer) RETURNS boolean
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return exists (
+    select from eventing.jobs
+    where consumer = of_consumer and key is null and isfinite(due) and (
+      claimed_until > now()
+      or (not is_paused and due <= now())
+      or (not is_paused and error is not null and (max_rounds is null or rounds between 1 and max_rounds))));
+end $$;
+CREATE FUNCTION eventing.has_open_named_timers(of_consumer text, is_paused boolean, max_rounds integer) RETURNS boolean
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return exists (
+    select from eventing.jobs
+    where consumer = of_consumer and key is not null and isfinite(due)
+      and (claimed_until > now() or (not is_paused and (due <= now() or error is not null))));
+end $$;
+CREATE FUNCTION eventing.has_open_ordered(of_consumer text, is_paused boolean, max_rounds integer) RETURNS boolean
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return exists (
+    select from eventing.held_subjects
+    where consumer = of_consumer and isfinite(due)
+      and ((claim is not null and due > now()) or (not is_paused and (due <= now() or error is not null))));
+end $$;
+CREATE FUNCTION eventing.has_open_runs(of_consumer text, is_paused boolean, max_rounds integer) RETURNS boolean
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET jit TO 'off'
+    AS $$
+begin
+  return exists (
+    select from eventing.schedules, coalesce(retry_at, runs[1], next_run) due
+    where consumer = of_consumer and isfinite(due) and eventing.is_declared(schedules)
+      and (claimed_until > now() or (not is_paused and (due <= now() or error is not null))));
+end $$;
+CREATE FUNCTION eventing.has_open_timers(of_consumer text, is_paused boolean, max_rounds integer) RETURNS boolean
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return eventing.is_handled_live(of_consumer) and exists (
+    select from eventing.timers
+    where service = of_consumer and isfinite(due) and (
+      claimed_until > now()
+      or (not is_paused and due <= now())
+      or (not is_paused and error is not null and rounds between 1 and max_rounds)));
+end $$;
+CREATE FUNCTION eventing.is_cancelled(of_consumer text, of_source text, of_id text) RETURNS boolean
+    LANGUAGE plpgsql STABLE
+    SET enable_seqscan TO 'off'
+    AS $$
+declare
+  known_state text;
+begin
+  select state into known_state from eventing.job_results where event_id = of_id and source = of_source and consumer = of_consumer;
+  return known_state is not distinct from 'cancelled';
+end $$;
+CREATE TABLE eventing.schedules (
+    consumer text NOT NULL,
+    name text NOT NULL,
+    service text NOT NULL,
+    pattern text NOT NULL,
+    time_zone text NOT NULL,
+    missed text NOT NULL,
+    declared_at timestamp with time zone DEFAULT now() NOT NULL,
+    next_run timestamp with time zone NOT NULL,
+    runs timestamp with time zone[] DEFAULT '{}'::timestamp with time zone[] NOT NULL,
+    claim uuid,
+    claimed_until timestamp with time zone,
+    retry_at timestamp with time zone,
+    postponed text,
+    rounds integer DEFAULT 0 NOT NULL,
+    error text,
+    first_failed_at timestamp with time zone,
+    last_run timestamp with time zone,
+    last_ended_at timestamp with time zone,
+    last_error text
+);
+CREATE FUNCTION eventing.is_declared(schedule eventing.schedules) RETURNS boolean
+    LANGUAGE sql STABLE
+    AS $$
+  select exists (
+    select from eventing.instances where schedules -> schedule.consumer @> to_jsonb(schedule.name) and seen_at > now() - interval '30 s')
+$$;
+CREATE FUNCTION eventing.is_handled_live(of_consumer text) RETURNS boolean
+    LANGUAGE sql STABLE
+    AS $$
+  select exists (select from eventing.instances where consumers -> of_consumer <> '[]' and seen_at > now() - interval '30 s')
+$$;
+CREATE FUNCTION eventing.is_request_trigger_on() RETURNS boolean
+    LANGUAGE plpgsql STABLE
+    AS $$
+begin
+  return exists (
+    select from pg_trigger
+    where tgrelid = 'eventing.timer_requests'::regclass and tgname = 'on_timer_request'
+      and tgenabled::text in ('A', case current_setting('session_replication_role') when 'replica' then 'R' else 'O' end));
+end $$;
+CREATE FUNCTION eventing.keep_refused() RETURNS trigger
+    LANGUAGE plpgsql SECURITY DEFINER
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+begin
+  if exists (select from eventing.refused_events where position = old.position) then
+    return null;
+  end if;
+  return old;
+end $$;
+CREATE FUNCTION eventing.lanes_of_group(of_consumer text, of_group text, priorities smallint[]) RETURNS SETOF eventing.group_lanes
+    LANGUAGE sql STABLE
+    AS $$
+  select lane.* from unnest(priorities) wanted, lateral (
+    select * from eventing.group_lanes where consumer = of_consumer and group_key = of_group and priority = wanted
+    order by written_at desc limit 1) lane
+$$;
+CREATE FUNCTION eventing.lock_lanes(of_consumer text, new_priorities smallint[]) RETURNS eventing.lane_cursors
+    LANGUAGE plpgsql
+    AS $$
+declare
+  cursors eventing.lane_cursors;
+begin
+  perform pg_advisory_xact_lock(1868000007, hashtext(of_consumer));
+  select * into cursors from eventing.lane_cursors where consumer = of_consumer order by version desc limit 1;
+  if not found then
+    -- Version 0 stays, so that a statement which cannot see these rows yet fails here too.
+    insert into eventing.lane_cursors (consumer, version) values (of_consumer, 0), (of_consumer, 1) on conflict do nothing;
+    select * into cursors from eventing.lane_cursors where consumer = of_consumer and version = 1;
+  end if;
+
+  -- The server's clock was set back, or a failover has brought another clock.
+  if clock_timestamp() < any (cursors.reached) then
+    cursors.reached := array_fill(timestamptz '-infinity', array[11], array[0]);
+  end if;
+  if not cursors.priorities @> new_priorities then
+    cursors.priorities := array(select priority from generate_series(10, 0, -1) priority where priority = any (cursors.priorities || new_priorities));
+  end if;
+  update eventing.lane_cursors
+  set version = version + 1, locked_at = clock_timestamp(), priorities = cursors.priorities, reached = cursors.reached
+  where consumer = of_consumer and version = cursors.version
+  returning * into cursors;
+  return cursors;
+end $$;
+CREATE FUNCTION eventing.lock_named_timer(of_service text, of_key text) RETURNS uuid
+    LANGUAGE plpgsql
+    SET enable_sort TO 'off'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    SET plan_cache_mode TO 'force_generic_plan'
+    AS $$
+begin
+  return (select id from eventing.jobs where key = any (array[of_key]) and coalesce(service = of_service, false) order by key for update);
+end $$;
+CREATE FUNCTION eventing.lock_schedules(of_consumer text, names text[]) RETURNS void
+    LANGUAGE plpgsql
+    SET jit TO 'off'
+    AS $$
+begin
+  perform from eventing.schedules where consumer = of_consumer and name = any (names) order by name for update;
+end $$;
+CREATE FUNCTION eventing.lock_subjects(ids uuid[]) RETURNS void
+    LANGUAGE plpgsql
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  perform from eventing.held_subjects where id = any (ids) order by source, subject for update;
+end $$;
+CREATE FUNCTION eventing.lock_timer_requests(of_service text, of_key text) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  insert into eventing.timer_requests (key, service, id, due, type, subject)
+  values (of_key, of_service, '00000000-0000-0000-0000-000000000000', '9999-12-31', '', '') on conflict do nothing;
+  if found then
+    delete from eventing.timer_requests where key = of_key and service = of_service;
+  end if;
+end $$;
+CREATE FUNCTION eventing.matches_patterns(patterns jsonb, type text) RETURNS boolean
+    LANGUAGE sql IMMUTABLE
+    AS $_$
+  select exists (
+    select from jsonb_array_elements_text(patterns) pattern
+    where '.' || type ~ ('^' || (
+      select string_agg(
+        case word
+          when '#' then '([.][^.]*)*'
+          when '*' then '[.][^.]*'
+          else '[.]' || regexp_replace(word, '[][' || repeat(chr(92), 2) || '^$|?*+(){}]', repeat(chr(92), 3) || '&', 'g') end,
+        '' order by place)
+      from unnest(string_to_array(pattern, '.')) with ordinality words (word, place)) || '$'))
+$_$;
+CREATE FUNCTION eventing.next_due_at(due timestamp with time zone) RETURNS eventing.claimed_job
+    LANGUAGE sql IMMUTABLE
+    AS $$
+  select row(null, null, due, null, null, null, null, null, null)::eventing.claimed_job
+$$;
+CREATE FUNCTION eventing.next_visit(moment timestamp with time zone, skipping_lanes integer) RETURNS timestamp with time zone
+    LANGUAGE sql STABLE
+    AS $$
+  select to_timestamp(ceil(extract(epoch from moment + interval '50 ms' + skipping_lanes * interval '10 ms') * 4) / 4)
+$$;
+CREATE FUNCTION eventing.next_work_events(reader eventing.reader, max_rounds integer) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select min(greatest(due, eventing.end_of_rate_limit(jobs)))
+    from eventing.jobs
+    where consumer = reader.consumer and key is null
+      and (reader.only_redriven_runs is null or (type = subject and service is null))
+      and (due <= now() or error is null or max_rounds is null or rounds between 1 and max_rounds));
+end $$;
+CREATE FUNCTION eventing.next_work_named_timers(reader eventing.reader, max_rounds integer) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select min(greatest(due, eventing.end_of_rate_limit(jobs)))
+    from eventing.jobs where consumer = reader.consumer and key is not null);
+end $$;
+CREATE FUNCTION eventing.next_work_ordered(reader eventing.reader, max_rounds integer) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (select min(case when claim is null then due else now() end) from eventing.held_subjects where consumer = reader.consumer);
+end $$;
+CREATE FUNCTION eventing.next_work_runs(reader eventing.reader, max_rounds integer) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select min(coalesce(retry_at, runs[1], next_run)) from eventing.schedules
+    where consumer = reader.consumer and name = any (reader.only_types));
+end $$;
+CREATE FUNCTION eventing.next_work_timers(reader eventing.reader, max_rounds integer) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select min(due) from eventing.timers
+    where service = reader.consumer and (due <= now() or error is null or rounds between 1 and max_rounds));
+end $$;
+CREATE FUNCTION eventing.on_timer_request() RETURNS trigger
+    LANGUAGE plpgsql SECURITY DEFINER
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+begin
+  perform eventing.apply_timer_request(new);
+  return null;
+end $$;
+CREATE FUNCTION eventing.open_lanes(of_consumer text, groups text[], priorities smallint[], dues timestamp with time zone[]) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_bitmapscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  locked_at timestamptz := (eventing.lock_lanes(of_consumer, priorities)).locked_at;
+  moment timestamptz := locked_at;
+  opened record;
+  lane eventing.group_lanes;
+begin
+  for opened in select * from unnest(groups, priorities, dues) as opened (group_key, priority, first_due) loop
+    moment := moment + interval '1 microsecond';
+    select * into lane from eventing.group_lanes
+    where consumer = of_consumer and group_key = opened.group_key and priority = opened.priority order by written_at desc limit 1;
+    if not found then
+      insert into eventing.group_lanes (consumer, group_key, priority, written_at, due, since)
+      values (of_consumer, opened.group_key, opened.priority, locked_at, moment, opened.first_due);
+    elsif lane.due > moment or lane.since >= opened.first_due then
+      lane.due := least(lane.due, moment);
+      if lane.since >= opened.first_due then
+        lane.since := opened.first_due;
+        lane.since_id := '00000000-0000-0000-0000-000000000000';
+      end if;
+      perform eventing.store_lane(lane, locked_at);
+    end if;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.record_jobs(of_consumer text, new_state text, jobs json) RETURNS text
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET lock_timeout TO '250ms'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    SET plan_cache_mode TO 'force_generic_plan'
+    AS $$
+declare
+  max_steps constant integer := 40;
+  recorded integer;
+begin
+  for step in 1..max_steps loop
+    -- Reading pg_locks is slow, and nobody can have waited long for a young transaction.
+    if clock_timestamp() - now() > current_setting('deadlock_timeout')::interval - interval '500 milliseconds' then
+      perform from pg_catalog.pg_locks
+      where locktype = 'advisory' and classid = 1868000011 and objsubid = 2
+        and objid in (select (hashtext(of_consumer || ' ' || (job ->> 'id')) & 1023)::oid from json_array_elements(jobs) job)
+        and database = (select oid from pg_catalog.pg_database where datname = current_database())
+        and cardinality(pg_blocking_pids(pid)) > 0;
+      if found then
+        raise 'a transaction that cancels the job is waiting for a lock' using errcode = 'lock_not_available';
+      end if;
+    end if;
+    begin
+      insert into eventing.job_results as known (consumer, state, ended_at, source, event_id, attempt, error, result, subject, extensions)
+      select of_consumer, new_state, clock_timestamp(), job.*
+      from json_to_recordset(jobs) as job (source text, id text, attempt integer, error text, result text, subject text, extensions jsonb)
+      order by id, source
+      on conflict (event_id, source, consumer) do update
+      set state = excluded.state, ended_at = excluded.ended_at, attempt = excluded.attempt, error = excluded.error, result = excluded.result,
+        subject = coalesce(excluded.subject, known.subject), extensions = coalesce(excluded.extensions, known.extensions)
+      where known.state not in ('done', 'cancelled');
+      get diagnostics recorded = row_count;
+      exit;
+    exception when lock_not_available then
+      if step = max_steps then
+        raise;
+      end if;
+    end;
+  end loop;
+
+  if recorded = json_array_length(jobs) then
+    return 'recorded';
+  elsif json_array_length(eventing.without_cancelled_jobs(of_consumer, jobs)) < json_array_length(jobs) then
+    return 'cancelled';
+  end if;
+  return 'done';
+end $$;
+CREATE FUNCTION eventing.record_starts(request eventing.lane_request, moment timestamp with time zone) RETURNS void
+    LANGUAGE plpgsql
+    AS $$
+declare
+  report eventing.start_report;
+  reserved_turn uuid;
+begin
+  foreach report in array request.starts loop
+    select turn into reserved_turn from eventing.group_rates
+    where consumer = request.consumer and group_key = report.group_key order by written_at desc limit 1;
+    if reserved_turn = report.turn then
+      perform eventing.store_rate(request.consumer, report.group_key,
+        moment + coalesce(request.spacing_ms - report.ago_ms, 0) * interval '1 ms', null, moment);
+    end if;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.refresh_lane(INOUT lane eventing.group_lanes, moment timestamp with time zone) RETURNS eventing.group_lanes
+    LANGUAGE plpgsql STABLE
+    AS $$
+declare
+  ids uuid[];
+  first_returned timestamptz;
+begin
+  -- A timer that is set again while it runs gets a new id, and keeps its claim.
+  if lane.priority = 10 then
+    ids := eventing.find_timer_ids(lane.running);
+  else
+    ids := lane.running;
+  end if;
+
+  select coalesce(array_agg(coalesce(key, id::text)) filter (where claimed_until >= moment), '{}'),
+    coalesce(array_agg(distinct turn) filter (where claimed_until >= moment and turn is not null), '{}'),
+    min(greatest(claimed_until, moment + interval '100 ms')) filter (where claimed_until >= moment),
+    min(due) filter (where claimed_until is null or claimed_until < moment)
+  into lane.running, lane.turns, lane.first_claim_ends, first_returned
+  from eventing.jobs where id = any (ids) and coalesce(consumer = lane.consumer, false);
+
+  if first_returned <= lane.since then
+    lane.since := first_returned;
+    lane.since_id := '00000000-0000-0000-0000-000000000000';
+  end if;
+end $$;
+CREATE FUNCTION eventing.release_claimed_job(of_id uuid) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.jobs;
+  of_source text;
+  is_skipped boolean;
+begin
+  select * into job from eventing.jobs where id = of_id;
+  if job.key is null then
+    of_source := coalesce(job.source, '/' || job.service, substring(encode(job.body, 'escape') from '"source":"([^"]*)"'));
+  else
+    of_source := '/timers';
+  end if;
+  is_skipped := eventing.skip_event(job.consumer, of_source, job.event_id);
+  if is_skipped and job.claimed_until < now() then
+    return true;
+  end if;
+  if job.key is not null and strpos(job.envelope, '"repeat":{') > 0 then
+    update eventing.jobs set envelope = regexp_replace(envelope, ',"repeat":[{][^}]*[}]', '') where id = job.id;
+  end if;
+  return false;
+end $$;
+CREATE FUNCTION eventing.release_logged_event(of_service text, of_source text, of_id text, of_type text, of_subject text, is_published boolean) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+declare
+  is_running boolean;
+begin
+  select bool_or(not eventing.skip_event(consumer, of_source, of_id)) into is_running
+  from eventing.consumers
+  where service = of_service and exchange is null
+    and not (is_published and exists (select from eventing.queues where consumer = consumers.consumer and not has_broker))
+    and not exists (
+      select from eventing.sagas where consumer = consumers.consumer and subject = of_subject and started_at is not null and ended_at is null)
+    and eventing.matches_patterns(patterns, of_type);
+  return is_published and is_running is not true;
+end $$;
+CREATE FUNCTION eventing.release_named_timers(of_consumer text, held eventing.held_job[]) RETURNS SETOF timestamp with time zone
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+  ids uuid[];
+  successor_due timestamptz;
+begin
+  foreach job in array held loop
+    ids := eventing.find_timer_ids(array[job.key]);
+    update eventing.jobs set claim = null, claimed_until = null
+    where id = (select id from eventing.jobs where id = any (ids) and claim = job.claim and id <> job.id::uuid for update skip locked)
+    returning due into successor_due;
+    if found then
+      return next successor_due;
+      continue;
+    end if;
+
+    -- The timer may have been set again since its id was read.
+    ids := eventing.find_timer_ids(array[job.key]);
+    perform from eventing.jobs where id = any (ids) and claim = job.claim;
+    return next case when not found then timestamptz 'infinity' end;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.release_timers(of_consumer text, held eventing.held_job[]) RETURNS SETOF timestamp with time zone
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+  successor_due timestamptz;
+begin
+  foreach job in array held loop
+    select due into successor_due from eventing.timers
+    where key = job.key and claim = job.claim and id <> job.id::uuid for update skip locked;
+    if found then
+      update eventing.timers set claim = null, claimed_until = null where key = job.key and claim = job.claim;
+      return next successor_due;
+      continue;
+    end if;
+
+    perform from eventing.timers where key = job.key and claim = job.claim;
+    return next case when not found then timestamptz 'infinity' end;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.renew_events(of_consumer text, held eventing.held_job[], lease_ms double precision) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+begin
+  foreach job in array held loop
+    update eventing.jobs set claimed_until = now() + lease_ms * interval '1 ms'
+    where id = (select id from eventing.jobs where id = job.id::uuid and claim = job.claim for update skip locked);
+  end loop;
+end $$;
+CREATE FUNCTION eventing.renew_named_timers(of_consumer text, held eventing.held_job[], lease_ms double precision) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+  ids uuid[];
+begin
+  foreach job in array held loop
+    ids := eventing.find_timer_ids(array[job.key]);
+    update eventing.jobs set claimed_until = now() + lease_ms * interval '1 ms'
+    where id = (select id from eventing.jobs where id = any (ids) and claim = job.claim for update skip locked);
+  end loop;
+end $$;
+CREATE FUNCTION eventing.renew_ordered(of_consumer text, held eventing.held_job[], lease_ms double precision) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+begin
+  perform eventing.lock_subjects(array(select key::uuid from unnest(held)));
+  foreach job in array held loop
+    update eventing.held_subjects set due = now() + lease_ms * interval '1 ms' where id = job.key::uuid and claim = job.claim;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.renew_runs(of_consumer text, held eventing.held_job[], lease_ms double precision) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+begin
+  perform eventing.lock_schedules(of_consumer, array(select key from unnest(held)));
+  foreach job in array held loop
+    update eventing.schedules set claimed_until = now() + lease_ms * interval '1 ms'
+    where consumer = of_consumer and name = job.key and claim = job.claim;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.renew_timers(of_consumer text, held eventing.held_job[], lease_ms double precision) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+begin
+  foreach job in array held loop
+    perform from eventing.timers where key = job.key and claim = job.claim and claimed_until is not null for update skip locked;
+    continue when not found;
+    update eventing.timers set claimed_until = now() + lease_ms * interval '1 ms' where key = job.key and claim = job.claim;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.repair_positions() RETURNS void
+    LANGUAGE plpgsql SECURITY DEFINER
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+declare
+  newest bigint := (select max((marks #>> '{next,newest}')::bigint) from eventing.relays);
+begin
+  if current_setting('transaction_isolation') <> 'serializable'
+    or not exists (select from eventing.relays where (marks #>> '{next,origin}')::timestamptz = pg_postmaster_start_time()) then
+    newest := greatest(newest, (select max(position) from eventing.event_log));
+  end if;
+  if newest > (select last_value - (not is_called)::integer from eventing.event_log_position_seq) then
+    perform pg_advisory_xact_lock(1868000005);
+    perform setval('eventing.event_log_position_seq', newest) from eventing.event_log_position_seq
+    where newest > last_value - (not is_called)::integer;
+  end if;
+end $$;
+CREATE FUNCTION eventing.replace_run(of_id uuid, next_id uuid, due_ms double precision, planned_time text) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  timer record;
+begin
+  select consumer, subject, key, type into timer from eventing.jobs where id = of_id and strpos(envelope, '"repeat":{') > 0 for update;
+  if not found then
+    return;
+  end if;
+  if next_id = of_id then
+    update eventing.jobs set due = to_timestamp(due_ms / 1000), body = eventing.body_of_run(body, of_id, planned_time) where id = of_id;
+    return;
+  end if;
+  update eventing.jobs
+  set id = next_id, event_id = next_id::text, due = to_timestamp(due_ms / 1000), body = eventing.body_of_run(body, next_id, planned_time),
+    envelope = eventing.envelope_under(envelope, claim::text), rounds = 0, error = null, first_failed_at = null, postponed = null, priority = null
+  where id = of_id;
+  insert into eventing.fired_timers (subject, id, consumer, key, type)
+  values (timer.subject, of_id, timer.consumer, timer.key, timer.type) on conflict do nothing;
+end $$;
+CREATE FUNCTION eventing.reserve_start(request eventing.lane_request, of_group text, turn uuid, moment timestamp with time zone) RETURNS void
+    LANGUAGE plpgsql
+    AS $$
+begin
+  if request.reports_starts then
+    perform eventing.store_rate(request.consumer, of_group, 'infinity', turn, moment);
+  else
+    perform eventing.store_rate(request.consumer, of_group, moment + request.spacing_ms * interval '1 ms', null, moment);
+  end if;
+end $$;
+CREATE FUNCTION eventing.set_timer(of_service text, of_key text, of_consumer text, new_id uuid, at_ms double precision, in_ms double precision, offset_ms double precision, new_type text, new_subject text, new_data text, attributes text, new_envelope text, keeps_existing boolean) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+declare
+  timer eventing.timer_requests;
+  planned_time text;
+begin
+  timer.key := of_key;
+  timer.service := of_service;
+  timer.id := new_id;
+  timer.consumer := of_consumer;
+  timer.due := to_timestamp(coalesce(floor(extract(epoch from statement_timestamp()) * 1000) + ceil(in_ms), at_ms) / 1000);
+  timer.type := new_type;
+  timer.subject := new_subject;
+  planned_time := to_char((timer.due + offset_ms * interval '1 millisecond') at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"');
+  if of_consumer is null then
+    timer.data := new_data::jsonb;
+    timer.metadata := attributes::jsonb || jsonb_build_object('time', planned_time);
+  else
+    timer.body := convert_to('{"time":"' || planned_time || '",' || substr(attributes, 2), 'UTF8');
+    timer.envelope := new_envelope;
+  end if;
+
+  if keeps_existing then
+    insert into eventing.timer_requests select timer.* on conflict do nothing;
+    -- Seed scripts turn triggers off. Nothing would then apply the request at the commit, so it is applied now.
+    if not eventing.is_request_trigger_on() then
+      perform eventing.apply_timer_request(timer);
+    end if;
+    return;
+  end if;
+  perform eventing.withdraw_timer_requests(of_service, of_key);
+  if of_consumer is null then
+    perform eventing.write_default_timer(timer, false);
+  else
+    perform eventing.write_named_timer(timer, false);
+  end if;
+end $$;
+CREATE FUNCTION eventing.skip_event(of_consumer text, of_source text, of_id text) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET lock_timeout TO '10ms'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  if of_source is null or exists (select from eventing.inbox where source = of_source and id = of_id and service = of_consumer) then
+    return true;
+  end if;
+  begin
+    insert into eventing.inbox (service, source, id, tries) values (of_consumer, of_source, of_id, 0) on conflict do nothing;
+    if found then
+      insert into eventing.inbox (service, source, id, tries) values (of_consumer, of_source, of_id || ' erased', 0) on conflict do nothing;
+    end if;
+    return true;
+  exception when lock_not_available then
+    return false;
+  end;
+end $$;
+CREATE FUNCTION eventing.sort_jobs(of_consumer text, lanes jsonb) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_bitmapscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  ids uuid[] := array(select jsonb_object_keys(lanes)::uuid);
+  groups text[];
+  priorities smallint[];
+  dues timestamptz[];
+begin
+  with sorted as (
+    update eventing.jobs
+    set priority = (lanes -> id::text ->> 'priority')::smallint, group_key = lanes -> id::text ->> 'group', source = lanes -> id::text ->> 'source'
+    where ctid = any (array(select ctid from eventing.jobs where id = any (ids) and priority is null for update skip locked))
+    returning priority, group_key, due)
+  select array_agg(group_key), array_agg(priority), array_agg(first_due) into groups, priorities, dues
+  from (select group_key, priority, min(due) as first_due from sorted group by group_key, priority order by first_due) lane;
+  if groups is not null then
+    perform eventing.open_lanes(of_consumer, groups, priorities, dues);
+  end if;
+end $$;
+CREATE FUNCTION eventing.store_lane(lane eventing.group_lanes, moment timestamp with time zone) RETURNS void
+    LANGUAGE plpgsql
+    AS $$
+begin
+  update eventing.group_lanes
+  set written_at = moment, due = least(lane.due, moment + interval '1 minute'), waits_for = lane.waits_for,
+    since = lane.since, since_id = lane.since_id, checked_at = lane.checked_at, last_turn_at = lane.last_turn_at,
+    running = lane.running, turns = lane.turns, first_claim_ends = lane.first_claim_ends
+  where consumer = lane.consumer and group_key = lane.group_key and priority = lane.priority and written_at = lane.written_at;
+end $$;
+CREATE FUNCTION eventing.store_rate(of_consumer text, of_group text, new_not_before timestamp with time zone, new_turn uuid, moment timestamp with time zone) RETURNS void
+    LANGUAGE plpgsql
+    AS $$
+begin
+  update eventing.group_rates set written_at = moment, not_before = new_not_before, turn = new_turn
+  where ctid = (select ctid from eventing.group_rates where consumer = of_consumer and group_key = of_group order by written_at desc limit 1);
+  if not found then
+    insert into eventing.group_rates (consumer, group_key, written_at, not_before, turn)
+    values (of_consumer, of_group, moment, new_not_before, new_turn);
+  end if;
+end $$;
+CREATE FUNCTION eventing.take_timer_key(of_service text, of_key text, from_timers boolean, from_jobs boolean) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  was_free boolean;
+  was_deleted boolean := false;
+  named_id uuid;
+begin
+  insert into eventing.timers (key, service, id, due, type, subject, metadata)
+  values (of_key, of_service, '00000000-0000-0000-0000-000000000000', '9999-12-31', '', '', '{}')
+  on conflict (key, service) do update set rounds = 0 where false;
+  was_free := found;
+  if was_free or from_timers then
+    delete from eventing.timers where key = of_key and coalesce(service = of_service, false);
+    was_deleted := not was_free;
+  end if;
+  if from_jobs then
+    named_id := eventing.lock_named_timer(of_service, of_key);
+    delete from eventing.jobs where id = named_id;
+    was_deleted := was_deleted or found;
+  end if;
+  return was_deleted;
+end $$;
+CREATE FUNCTION eventing.take_turn(request eventing.lane_request, lane eventing.group_lanes, moment timestamp with time zone, max_jobs integer, max_bytes bigint, claimed_ids uuid[], claimed_subjects text[], claimed_events bigint[], skipping_lanes integer, OUT row_ids tid[], OUT ids uuid[], OUT reclaimed_ids uuid[], OUT subjects text[], OUT events bigint[], OUT bytes bigint, OUT skipped integer) RETURNS record
+    LANGUAGE plpgsql
+    AS $$
+declare
+  is_check_due boolean := lane.checked_at not between moment - interval '59 s' and moment;
+  -- Once per minute, the search looks back for a job that became due behind the lane's cursor.
+  look_from timestamptz := case when is_check_due then lane.since - interval '2 minutes' else lane.since end;
+  look_from_id uuid := lane.since_id;
+  job record;
+  names text[] := '{}';
+  next_due timestamptz;
+  can_start boolean;
+begin
+  row_ids := '{}';
+  ids := '{}';
+  reclaimed_ids := '{}';
+  subjects := '{}';
+  events := '{}';
+  bytes := 0;
+  skipped := 0;
+  for job in
+    select ctid, id, coalesce(key, id::text) as name, due, subject, source, event_id, hashtextextended(concat(source, ' ', event_id), 0) as event,
+      turn, claimed_until, octet_length(body) as size
+    from eventing.jobs
+    where consumer = lane.consumer and priority = lane.priority and group_key = lane.group_key and (due, id) >= (look_from, look_from_id)
+    order by due, id
+  loop
+    if job.due > moment or cardinality(ids) >= max_jobs or bytes >= max_bytes then
+      next_due := greatest(job.due, moment);
+      exit;
+    end if;
+    if skipped = 0 then
+      lane.since := job.due;
+      lane.since_id := job.id;
+    end if;
+
+    continue when job.id = any (claimed_ids);
+
+    if job.claimed_until >= moment then
+      -- An instance without these options may have claimed the job, or its worker has renewed a claim that had expired.
+      if job.name <> all (lane.running) then
+        lane.running := lane.running || job.name;
+        lane.turns := array_remove(array_remove(lane.turns, job.turn) || job.turn, null);
+        lane.first_claim_ends := least(lane.first_claim_ends, greatest(job.claimed_until, moment + interval '100 ms'));
+      end if;
+      continue;
+    end if;
+
+    can_start := job.subject <> all (request.busy_subjects);
+    if can_start and request.max_per_subject < request.max_jobs then
+      can_start := cardinality(array_positions(claimed_subjects, job.subject)) + cardinality(array_positions(subjects, job.subject))
+        < request.max_per_subject;
+    end if;
+    if can_start and request.has_unique_ids then
+      perform from eventing.jobs where event_id = job.event_id and source is not null
+        and coalesce(consumer = lane.consumer and source = job.source and claimed_until >= moment, false) limit 1;
+      can_start := not found and job.event <> all (claimed_events) and job.event <> all (events);
+    end if;
+    -- A user's transaction can lock a timer for a long time, and that must not hold up the other timers of its lane.
+    if can_start and request.is_timers then
+      perform from eventing.jobs where ctid = job.ctid for update skip locked;
+      can_start := found;
+    end if;
+    if not can_start then
+      skipped := skipped + 1;
+      exit when skipped >= 200;
+      continue;
+    end if;
+
+    row_ids := row_ids || job.ctid;
+    ids := ids || job.id;
+    names := names || job.name;
+    subjects := subjects || job.subject;
+    events := events || job.event;
+    bytes := bytes + job.size;
+    if job.claimed_until is not null then
+      reclaimed_ids := reclaimed_ids || job.id;
+    end if;
+  end loop;
+
+  if ids <> '{}' then
+    lane.running := lane.running || names;
+    lane.turns := lane.turns || ids[1];
+    lane.last_turn_at := moment;
+    lane.first_claim_ends := least(lane.first_claim_ends, moment + request.lease_ms * interval '1 ms');
+  end if;
+  lane.waits_for := case when skipped > 0 then 'subject' end;
+  lane.due := least(next_due, lane.first_claim_ends, case when skipped > 0 then eventing.next_visit(moment, skipping_lanes) end);
+
+  -- An empty lane stays until its check, because a lane that came and went with each job would leave a growing number of dead rows to search.
+  if is_check_due then
+    lane.checked_at := moment;
+    if lane.due is null then
+      select due, id into lane.since, lane.since_id from eventing.jobs
+      where consumer = lane.consumer and priority = lane.priority and group_key = lane.group_key order by due, id limit 1;
+      if not found then
+        delete from eventing.group_lanes
+        where consumer = lane.consumer and group_key = lane.group_key and priority = lane.priority and written_at = lane.written_at;
+        return;
+      end if;
+      lane.due := moment;
+    end if;
+  end if;
+  lane.due := coalesce(lane.due, lane.checked_at + interval '1 minute');
+  perform eventing.store_lane(lane, moment);
+end $$;
+CREATE FUNCTION eventing.waiting_since_events(of_consumer text) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select greatest(due, claimed_until) from eventing.jobs
+    where consumer = of_consumer and key is null and due <= now() and (claimed_until is null or claimed_until < now())
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.waiting_since_named_timers(of_consumer text) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select greatest(due, claimed_until) from eventing.jobs
+    where consumer = of_consumer and key is not null and due <= now() and (claimed_until is null or claimed_until < now())
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.waiting_since_ordered(of_consumer text) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (select due from eventing.held_subjects where consumer = of_consumer and due <= now() order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.waiting_since_runs(of_consumer text) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select greatest(due, claimed_until) from eventing.schedules, coalesce(retry_at, runs[1], next_run) due
+    where consumer = of_consumer and due <= now() and (claimed_until is null or claimed_until < now()) and eventing.is_declared(schedules)
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.waiting_since_timers(of_consumer text) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select greatest(due, claimed_until) from eventing.timers
+    where service = of_consumer and due <= now() and (claimed_until is null or claimed_until < now())
+      and (select eventing.is_handled_live(of_consumer))
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.wake_lanes(request eventing.lane_request, priorities smallint[], moment timestamp with time zone) RETURNS void
+    LANGUAGE plpgsql
+    AS $$
+declare
+  lane eventing.group_lanes;
+begin
+  for lane in
+    select waiting.* from unnest(request.freed_groups || request.returned_groups) woken,
+      eventing.lanes_of_group(request.consumer, woken, priorities) waiting
+    where waiting.due > moment and (waiting.waits_for is not null or (waiting.running <> '{}' and woken = any (request.returned_groups)))
+  loop
+    lane.due := moment;
+    perform eventing.store_lane(lane, moment);
+  end loop;
+end $$;
+CREATE FUNCTION eventing.withdraw_timer_requests(of_service text, of_key text) RETURNS boolean
+    LANGUAGE plpgsql
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  perform eventing.lock_timer_requests(of_service, of_key);
+  delete from eventing.timer_requests where key = of_key and service = of_service;
+  return found;
+end $$;
+CREATE FUNCTION eventing.without_cancelled_jobs(of_consumer text, records json) RETURNS json
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    SET plan_cache_mode TO 'force_generic_plan'
+    AS $$
+begin
+  -- OFFSET 0 makes PostgreSQL look up each job, also without statistics.
+  return (
+    select coalesce(json_agg(job), '[]') from json_array_elements(records) job
+    where not exists (
+      select from eventing.job_results
+      where event_id = job ->> 'id' and source = job ->> 'source' and consumer = of_consumer and state = 'cancelled' offset 0));
+end $$;
+CREATE FUNCTION eventing.write_default_timer(timer eventing.timer_requests, keeps_claimed boolean) RETURNS void
+    LANGUAGE plpgsql
+    AS $$
+begin
+  -- The row itself locks the key.
+  insert into eventing.timers (key, service, id, due, type, subject, data, metadata)
+  values (timer.key, timer.service, timer.id, timer.due, timer.type, timer.subject, timer.data, timer.metadata)
+  on conflict (key, service) do update
+  set id = excluded.id, due = excluded.due, type = excluded.type, subject = excluded.subject, data = excluded.data, rounds = 0, error = null,
+    claim = case when keeps_claimed then timers.claim end,
+    claimed_until = case when keeps_claimed then timers.claimed_until end,
+    metadata = case
+      when keeps_claimed and timers.claim is not null then excluded.metadata || jsonb_build_object('_under', timers.claim::text || ' ' || timers.id::text)
+      else excluded.metadata end;
+  perform eventing.take_timer_key(timer.service, timer.key, false, true);
+end $$;
+CREATE FUNCTION eventing.write_named_timer(timer eventing.timer_requests, keeps_claimed boolean) RETURNS void
+    LANGUAGE plpgsql
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $_$
+declare
+  named_id uuid;
+begin
+  perform eventing.take_timer_key(timer.service, timer.key, true, false);
+
+  -- A repeating timer with the same pattern and zone keeps its present run, which may be due, running or waiting for a retry.
+  if strpos(timer.envelope, '"repeat":{') > 0 then
+    named_id := eventing.lock_named_timer(timer.service, timer.key);
+    update eventing.jobs
+    set consumer = timer.consumer, type = timer.type, subject = timer.subject, priority = null,
+      body = eventing.body_of_run(timer.body, id, substring(convert_from(body, 'UTF8') from '"time":"([^"]*)"')),
+      envelope = left(timer.envelope, -1) || coalesce(substring(envelope from '(,"under":"[^"]*")[}]$'), '') || '}'
+    where id = named_id and (consumer = timer.consumer or claim is null)
+      and envelope::jsonb #> '{envelope,repeat}' = timer.envelope::jsonb #> '{envelope,repeat}';
+    if found then
+      return;
+    end if;
+  end if;
+
+  insert into eventing.jobs (key, service, consumer, id, event_id, due, type, subject, body, envelope)
+  values (timer.key, timer.service, timer.consumer, timer.id, timer.id::text, timer.due, timer.type, timer.subject, timer.body, timer.envelope)
+  on conflict (key, service) where key is not null do update
+  set consumer = excluded.consumer, id = excluded.id, event_id = excluded.event_id, due = excluded.due, type = excluded.type,
+    subject = excluded.subject, body = excluded.body, rounds = 0, error = null, first_failed_at = null, postponed = null, priority = null,
+    envelope = eventing.envelope_under(excluded.envelope, jobs.claim::text || case when keeps_claimed then ' ' || jobs.id::text else '' end);
+end $_$;
+CREATE FUNCTION public.note_order_changes() RETURNS trigger
+    LANGUAGE plpgsql SECURITY DEFINER
+    SET search_path TO '$user', 'public'
+    AS $$
+      begin
+        insert into order_changes (id) select distinct subject from written
+        where starts_with(stream, 'order-') or (version is null and stream is not null and starts_with(type, 'payment.'));
+        return null;
+      end $$;
+CREATE TABLE eventing.answers (
+    id text NOT NULL,
+    fingerprint text NOT NULL,
+    status integer NOT NULL,
+    headers jsonb NOT NULL,
+    body text NOT NULL,
+    answered_at timestamp with time zone DEFAULT now() NOT NULL
+);
+CREATE TABLE eventing.answers_secret (
+    secret text
+);
+CREATE TABLE eventing.clock (
+    id boolean DEFAULT true NOT NULL,
+    offset_ms bigint NOT NULL,
+    CONSTRAINT clock_id_check CHECK (id)
+);
+CREATE TABLE eventing.consumers (
+    consumer text NOT NULL,
+    service text NOT NULL,
+    namespace text NOT NULL,
+    patterns jsonb NOT NULL,
+    delays jsonb NOT NULL,
+    ordered boolean NOT NULL,
+    exchange text,
+    started_at timestamp with time zone DEFAULT now() NOT NULL,
+    inbox_ms double precision,
+    results_ms double precision
+);
+CREATE TABLE eventing.dead_letters (
+    id bigint NOT NULL,
+    letter_id uuid DEFAULT gen_random_uuid() NOT NULL,
+    service text NOT NULL,
+    body bytea NOT NULL,
+    type text,
+    subject text,
+    event_id text,
+    reason text NOT NULL,
+    error text NOT NULL,
+    stack text NOT NULL,
+    tries integer NOT NULL,
+    first_failed_at timestamp with time zone DEFAULT now() NOT NULL,
+    parked_at timestamp with time zone DEFAULT now() NOT NULL,
+    envelope text
+);
+ALTER TABLE eventing.dead_letters ALTER COLUMN id ADD GENERATED ALWAYS AS IDENTITY (
+    SEQUENCE NAME eventing.dead_letters_id_seq
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1
+);
+CREATE TABLE eventing.deleted_events (
+    service text NOT NULL,
+    until timestamp with time zone NOT NULL
+);
+CREATE TABLE eventing.event_log (
+    "position" bigint NOT NULL,
+    transaction_id xid8 DEFAULT pg_current_xact_id() NOT NULL,
+    service text DEFAULT 'order'::text NOT NULL,
+    stream text,
+    version integer,
+    id text NOT NULL,
+    type text NOT NULL,
+    schema_version integer NOT NULL,
+    subject text NOT NULL,
+    "time" timestamp with time zone NOT NULL,
+    data jsonb NOT NULL,
+    metadata jsonb NOT NULL,
+    internal boolean DEFAULT false NOT NULL,
+    appended_at timestamp with time zone DEFAULT now() NOT NULL,
+    origin timestamp with time zone DEFAULT pg_postmaster_start_time()
+);
+ALTER TABLE eventing.event_log ALTER COLUMN "position" ADD GENERATED ALWAYS AS IDENTITY (
+    SEQUENCE NAME eventing.event_log_position_seq
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1
+);
+CREATE TABLE eventing.fired_timers (
+    subject text NOT NULL,
+    id uuid NOT NULL,
+    consumer text NOT NULL,
+    key text NOT NULL,
+    type text NOT NULL,
+    fired_at timestamp with time zone DEFAULT now() NOT NULL
+);
+CREATE TABLE eventing.group_rates (
+    consumer text NOT NULL,
+    group_key text NOT NULL,
+    written_at timestamp with time zone NOT NULL,
+    not_before timestamp with time zone NOT NULL,
+    turn uuid
+);
+CREATE TABLE eventing.held_events (
+    subject_id uuid NOT NULL,
+    "position" bigint NOT NULL,
+    event_id text NOT NULL,
+    type text NOT NULL,
+    body bytea NOT NULL,
+    envelope text NOT NULL
+);
+CREATE TABLE eventing.held_subjects (
+    id uuid DEFAULT gen_random_uuid() NOT NULL,
+    consumer text NOT NULL,
+    source text NOT NULL,
+    subject text NOT NULL,
+    head bigint DEFAULT 1 NOT NULL,
+    tail bigint NOT NULL,
+    due timestamp with time zone DEFAULT now() NOT NULL,
+    claim uuid,
+    rounds integer DEFAULT 0 NOT NULL,
+    error text,
+    first_failed_at timestamp with time zone,
+    letter_id uuid,
+    postponed text
+);
+CREATE TABLE eventing.inbox (
+    source text NOT NULL,
+    id text NOT NULL,
+    service text DEFAULT 'order'::text NOT NULL,
+    handled_at timestamp with time zone DEFAULT now() NOT NULL,
+    event_time timestamp with time zone,
+    tries integer
+);
+CREATE TABLE eventing.instances (
+    id text NOT NULL,
+    service text NOT NULL,
+    namespace text NOT NULL,
+    process text NOT NULL,
+    transport text NOT NULL,
+    consumers jsonb NOT NULL,
+    schedules jsonb DEFAULT '{}'::jsonb NOT NULL,
+    seen_at timestamp with time zone DEFAULT now() NOT NULL,
+    started_at timestamp with time zone DEFAULT now() NOT NULL,
+    ordered jsonb
+);
+CREATE TABLE eventing.job_results (
+    consumer text NOT NULL,
+    source text NOT NULL,
+    event_id text NOT NULL,
+    state text NOT NULL,
+    attempt integer DEFAULT 0 NOT NULL,
+    error text,
+    result text,
+    subject text,
+    extensions jsonb,
+    is_new_cancellation boolean DEFAULT false NOT NULL,
+    ended_at timestamp with time zone DEFAULT now() NOT NULL
+);
+CREATE TABLE eventing.lag_samples (
+    at timestamp with time zone NOT NULL,
+    pending integer NOT NULL,
+    lag_seconds double precision NOT NULL,
+    waiting integer,
+    failed integer DEFAULT 0 NOT NULL,
+    dead_letters integer DEFAULT 0 NOT NULL
+);
+CREATE TABLE eventing.lanes (
+    consumer text NOT NULL,
+    group_key text NOT NULL,
+    priority smallint NOT NULL,
+    due timestamp with time zone NOT NULL
+);
+CREATE TABLE eventing.letter_errors (
+    id uuid NOT NULL,
+    consumer text NOT NULL,
+    subject text,
+    extensions jsonb NOT NULL,
+    error text NOT NULL,
+    redriven_at timestamp with time zone DEFAULT now() NOT NULL
+);
+CREATE TABLE eventing.operations (
+    id uuid NOT NULL,
+    at timestamp with time zone NOT NULL,
+    actor text NOT NULL,
+    action text NOT NULL,
+    letter_id text,
+    event_id text,
+    event_type text
+);
+CREATE TABLE eventing.pauses (
+    consumer text NOT NULL,
+    since timestamp with time zone DEFAULT now() NOT NULL,
+    until timestamp with time zone NOT NULL
+);
+CREATE TABLE eventing.queues (
+    consumer text NOT NULL,
+    id uuid DEFAULT gen_random_uuid() NOT NULL,
+    namespace text NOT NULL,
+    patterns text[] NOT NULL,
+    ordered boolean NOT NULL,
+    has_broker boolean NOT NULL,
+    revision uuid DEFAULT gen_random_uuid() NOT NULL
+);
+CREATE TABLE eventing.rates (
+    consumer text NOT NULL,
+    slots jsonb NOT NULL,
+    used_at timestamp with time zone DEFAULT now() NOT NULL
+);
+CREATE TABLE eventing.rebuilds (
+    projection text NOT NULL,
+    id uuid NOT NULL,
+    status text NOT NULL,
+    requested_by text NOT NULL,
+    requested_at timestamp with time zone DEFAULT now() NOT NULL,
+    started_at timestamp with time zone,
+    finished_at timestamp with time zone,
+    built_to text DEFAULT ''::text NOT NULL,
+    followed pg_snapshot,
+    events_read bigint DEFAULT 0 NOT NULL,
+    events_total bigint DEFAULT 0 NOT NULL,
+    streams bigint DEFAULT 0 NOT NULL,
+    working_ms bigint DEFAULT 0 NOT NULL,
+    error text,
+    origin timestamp with time zone
+);
+CREATE TABLE eventing.refused_events (
+    "position" bigint NOT NULL,
+    service text NOT NULL,
+    subject text NOT NULL
+);
+CREATE TABLE eventing.refused_subjects (
+    service text NOT NULL,
+    subject text NOT NULL,
+    error text NOT NULL,
+    attempts integer NOT NULL,
+    refused_at timestamp with time zone DEFAULT now() NOT NULL,
+    due timestamp with time zone NOT NULL
+);
+CREATE TABLE eventing.relays (
+    service text NOT NULL,
+    last pg_snapshot NOT NULL,
+    next pg_snapshot NOT NULL,
+    "position" bigint NOT NULL,
+    leader text,
+    leader_until timestamp with time zone,
+    marks jsonb
+);
+CREATE TABLE eventing.replays (
+    id uuid DEFAULT gen_random_uuid() NOT NULL,
+    service text NOT NULL,
+    consumer text NOT NULL,
+    types text[] NOT NULL,
+    since timestamp with time zone NOT NULL,
+    "position" bigint NOT NULL,
+    last bigint NOT NULL,
+    inbox_ms double precision,
+    sent bigint DEFAULT 0 NOT NULL,
+    total bigint NOT NULL,
+    oldest timestamp with time zone,
+    deleted_until timestamp with time zone,
+    claim uuid,
+    claimed_until timestamp with time zone,
+    error text,
+    outcome text,
+    actor text NOT NULL,
+    created_at timestamp with time zone DEFAULT now() NOT NULL,
+    finished_at timestamp with time zone
+);
+CREATE TABLE eventing.saga_events (
+    consumer text NOT NULL,
+    subject text NOT NULL,
+    id uuid NOT NULL,
+    "position" bigint NOT NULL,
+    event_id text NOT NULL,
+    type text NOT NULL,
+    body text NOT NULL,
+    is_offered boolean DEFAULT false NOT NULL,
+    stored_at timestamp with time zone DEFAULT now() NOT NULL
+);
+ALTER TABLE eventing.saga_events ALTER COLUMN "position" ADD GENERATED ALWAYS AS IDENTITY (
+    SEQUENCE NAME eventing.saga_events_position_seq
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1
+);
+CREATE TABLE eventing.sagas (
+    consumer text NOT NULL,
+    subject text NOT NULL,
+    step text NOT NULL,
+    since timestamp with time zone NOT NULL,
+    started_at timestamp with time zone,
+    ended_at timestamp with time zone,
+    state jsonb DEFAULT '{}'::jsonb NOT NULL,
+    undo jsonb DEFAULT '[]'::jsonb NOT NULL,
+    reason text,
+    deadline timestamp with time zone,
+    deadline_id text,
+    metadata jsonb DEFAULT '{}'::jsonb NOT NULL,
+    history jsonb DEFAULT '[]'::jsonb NOT NULL,
+    has_events boolean DEFAULT false NOT NULL,
+    ignored integer DEFAULT 0 NOT NULL
+);
+CREATE TABLE eventing.samples (
+    consumer text NOT NULL,
+    at timestamp with time zone NOT NULL,
+    service text NOT NULL,
+    pending integer NOT NULL,
+    lag_seconds double precision NOT NULL,
+    waiting integer,
+    failed integer NOT NULL,
+    dead_letters integer NOT NULL,
+    unrouted integer NOT NULL
+);
+CREATE TABLE eventing.schema_versions (
+    version integer NOT NULL,
+    applied_at timestamp with time zone DEFAULT now() NOT NULL,
+    origin timestamp with time zone DEFAULT pg_postmaster_start_time()
+);
+CREATE TABLE eventing.streams (
+    category text NOT NULL,
+    projection text,
+    view text
+);
+CREATE TABLE eventing.timers (
+    key text NOT NULL,
+    service text DEFAULT 'order'::text NOT NULL,
+    id uuid NOT NULL,
+    due timestamp with time zone NOT NULL,
+    type text NOT NULL,
+    subject text NOT NULL,
+    data jsonb,
+    metadata jsonb NOT NULL,
+    claimed_until timestamp with time zone,
+    rounds integer DEFAULT 0 NOT NULL,
+    error text,
+    claim uuid
+);
+CREATE TABLE eventing.tries (
+    body_hash text NOT NULL,
+    service text DEFAULT 'order'::text NOT NULL,
+    tries integer NOT NULL,
+    last_at timestamp with time zone DEFAULT now() NOT NULL
+);
+CREATE TABLE public.migrations (
+    id integer NOT NULL,
+    "timestamp" bigint NOT NULL,
+    name character varying NOT NULL
+);
+CREATE SEQUENCE public.migrations_id_seq
+    AS integer
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1;
+ALTER SEQUENCE public.migrations_id_seq OWNED BY public.migrations.id;
+CREATE TABLE public.order_changes (
+    "position" bigint NOT NULL,
+    id text NOT NULL
+);
+ALTER TABLE public.order_changes ALTER COLUMN "position" ADD GENERATED ALWAYS AS IDENTITY (
+    SEQUENCE NAME public.order_changes_position_seq
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1
+);
+CREATE TABLE public.order_keys (
+    id uuid NOT NULL,
+    key text NOT NULL COLLATE pg_catalog."C",
+    state text NOT NULL COLLATE pg_catalog."C",
+    created_at timestamp(3) with time zone NOT NULL
+);
+CREATE TABLE public.order_keys_turn (
+    only_row boolean DEFAULT true NOT NULL,
+    turn bigint NOT NULL,
+    complete_turn bigint DEFAULT '-1'::integer NOT NULL,
+    rewrite_from uuid,
+    complete_turn_v2 bigint DEFAULT '-1'::integer NOT NULL,
+    rewrite_from_v2 uuid
+);
+CREATE TABLE public.ordermill_origin (
+    url_database text NOT NULL,
+    is_enforced boolean
+);
+CREATE TABLE public.orders (
+    id uuid NOT NULL,
+    user_id text NOT NULL,
+    amount numeric NOT NULL,
+    currency text NOT NULL,
+    description text NOT NULL,
+    items jsonb NOT NULL,
+    status text NOT NULL,
+    cancel_reason text,
+    payment_mode text NOT NULL,
+    voucher_code text,
+    discount numeric NOT NULL,
+    created_at timestamp(3) with time zone NOT NULL,
+    updated_at timestamp(3) with time zone NOT NULL,
+    version integer NOT NULL,
+    customer jsonb,
+    shipping_address jsonb,
+    reference text,
+    metadata jsonb,
+    shipment jsonb,
+    disputes jsonb,
+    search_reference text,
+    search_email text,
+    search_name text,
+    lost_disputes jsonb,
+    parcels jsonb,
+    cancellations jsonb,
+    returns jsonb,
+    partly_sent boolean,
+    billing_address jsonb
+);
+ALTER TABLE ONLY public.migrations ALTER COLUMN id SET DEFAULT nextval('public.migrations_id_seq'::regclass);
+INSERT INTO eventing.answers VALUES
+	('GwLXsiE7D9DiSB8qQPa0rM-w98h8AxC5ZgAQdwI4bCU', 'MXmeAWP0q3YM3tVTIkFPiu7vsPmcOWmFK1S2LMVjiZE', 201, '{"ETag": "\"1\"", "Location": "/api/orders/01a2cff1-053b-734b-9282-482c8c42c34e", "Content-Type": "application/json; charset=utf-8"}', '{"id":"01a2cff1-053b-734b-9282-482c8c42c34e","userId":"ada","amount":"210.00","currency":"EUR","description":"test","items":[],"status":"created","cancelReason":null,"paymentMode":"auto","voucherCode":null,"discount":"0.00","customer":null,"shippingAddress":null,"billingAddress":null,"reference":null,"metadata":null,"shipment":null,"onHold":false,"holdReason":null,"pendingApprovals":[],"payment":null,"fulfilment":"none","parcels":[],"cancellations":[],"returns":[],"addressVersion":1,"itemsVersion":1,"hasNote":false,"createdAt":"2027-01-01T06:30:08.956Z","updatedAt":"2027-01-01T06:30:08.956Z","version":1}', '2027-01-01 06:30:08.957722+00');
+INSERT INTO eventing.answers_secret VALUES
+	('6f4addca-6da9-4bb0-9a46-96bf1f3bb6ecd4ee2de8-fbcf-4c02-8160-ec6692dd0f9a');
+
+INSERT INTO eventing.consumers VALUES
+	('order', 'order', 'ordermill', '["payment.requested", "payment.confirmed", "payment.confirmation-withdrawn", "payment.reconfirmed", "payment.declined", "payment.refunded", "payment.refund-failed", "payment.reversed", "payment.disputed", "payment.dispute-closed", "payment.voided", "voucher.issued", "voucher.redeemed", "voucher.rejected", "voucher.released", "voucher.revoked", "voucher.expired"]', '[1000, 10000, 60000]', false, NULL, '2027-01-01 06:30:06.546147+00', 2592000000, 0);
+
+
+INSERT INTO eventing.event_log OVERRIDING SYSTEM VALUE VALUES
+	(1, '1049', 'order', 'order-01a2cff0-fe6e-799a-b52e-df1970f783c5', 1, '01a2cff0-fe71-7a27-a1ce-ca60f7ac41da', 'order.created', 2, '01a2cff0-fe6e-799a-b52e-df1970f783c5', '2027-01-01 06:30:07.215+00', '{"items": [{"name": "mug", "price": "69.00", "quantity": 3}], "amount": "207.00", "userId": "ada", "currency": "EUR", "discount": "0.00", "description": "test", "paymentMode": "auto", "voucherCode": null}', '{"actor": "ada", "source": "/order", "traceparent": "00-e806947fcee011e4f00c89d73689983d-6d41f3fb591a872c-01", "correlationid": "01a2cff0-fe71-7cc6-8b6d-23a946ae5eb0"}', false, '2027-01-01 06:30:07.221228+00', '2027-01-01 06:29:57.424528+00'),
+	(2, '1053', 'order', 'order-01a2cff0-feb4-7244-834a-eb413f9941e0', 1, '01a2cff0-feb4-7c60-ab3e-66c1513b2b70', 'order.created', 2, '01a2cff0-feb4-7244-834a-eb413f9941e0', '2027-01-01 06:30:07.284+00', '{"items": [], "amount": "207.00", "userId": "ada", "currency": "EUR", "discount": "0.00", "description": "test", "paymentMode": "auto", "voucherCode": null}', '{"actor": "ada", "source": "/order", "traceparent": "00-29c0f18dd1a98021d1165c39b0ed683e-fb035b225ed44c24-01", "correlationid": "01a2cff0-feb4-7c7d-aee5-c8dde0c4184a"}', false, '2027-01-01 06:30:07.285849+00', '2027-01-01 06:29:57.424528+00'),
+	(5, '1059', 'order', 'order-01a2cff0-fe6e-799a-b52e-df1970f783c5', 2, '01a2cff0-fec8-7ff0-8a00-8acc129ff7fd', 'order.confirmed', 1, '01a2cff0-fe6e-799a-b52e-df1970f783c5', '2027-01-01 06:30:07.303+00', '{"amount": "207.00", "userId": "ada", "currency": "EUR", "sendable": true}', '{"actor": "order", "source": "/order", "causationid": "01a2cff0-fe9c-7ae3-ad18-fd26241bc15d", "traceparent": "00-e806947fcee011e4f00c89d73689983d-6d41f3fb591a872c-01", "correlationid": "01a2cff0-fe71-7cc6-8b6d-23a946ae5eb0"}', false, '2027-01-01 06:30:07.315705+00', '2027-01-01 06:29:57.424528+00'),
+	(3, '1059', 'order', 'timeline-01a2cff0-fe6e-799a-b52e-df1970f783c5', NULL, '01a2cff0-fe9c-7b08-8d08-d9263c8c5dd8', 'payment.requested', 1, '01a2cff0-fe6e-799a-b52e-df1970f783c5', '2027-01-01 06:30:07.258+00', '{"amount": "207.00", "userId": "ada", "currency": "EUR", "expiresAt": null, "paymentMode": "auto"}', '{"actor": "payment", "source": "/payment", "sequence": "0000000001", "causationid": "01a2cff0-fe71-7a27-a1ce-ca60f7ac41da", "traceparent": "00-e806947fcee011e4f00c89d73689983d-6d41f3fb591a872c-01", "correlationid": "01a2cff0-fe71-7cc6-8b6d-23a946ae5eb0"}', true, '2027-01-01 06:30:07.315705+00', '2027-01-01 06:29:57.424528+00'),
+	(4, '1059', 'order', 'timeline-01a2cff0-fe6e-799a-b52e-df1970f783c5', NULL, '01a2cff0-fe9c-7ae3-ad18-fd26241bc15d', 'payment.confirmed', 2, '01a2cff0-fe6e-799a-b52e-df1970f783c5', '2027-01-01 06:30:07.258+00', '{"amount": "207.00", "userId": "ada", "currency": "EUR", "decision": {"seed": null, "policy": "description", "reason": "the description starts with \"test\""}, "attemptId": null, "reference": null}', '{"actor": "payment", "source": "/payment", "sequence": "0000000002", "causationid": "01a2cff0-fe71-7a27-a1ce-ca60f7ac41da", "traceparent": "00-e806947fcee011e4f00c89d73689983d-6d41f3fb591a872c-01", "correlationid": "01a2cff0-fe71-7cc6-8b6d-23a946ae5eb0"}', true, '2027-01-01 06:30:07.315705+00', '2027-01-01 06:29:57.424528+00'),
+	(9, '1065', 'order', 'order-01a2cff0-fe6e-799a-b52e-df1970f783c5', 3, '01a2cff0-ff10-7b34-b21f-94667de83796', 'order.sent', 1, '01a2cff0-fe6e-799a-b52e-df1970f783c5', '2027-01-01 06:30:07.375+00', '{"amount": "207.00", "userId": "ada", "currency": "EUR", "discount": "0.00"}', '{"actor": "order", "source": "/order", "causationid": "01a2cff0-fec8-7ff0-8a00-8acc129ff7fd", "traceparent": "00-e806947fcee011e4f00c89d73689983d-6d41f3fb591a872c-01", "correlationid": "01a2cff0-fe71-7cc6-8b6d-23a946ae5eb0"}', false, '2027-01-01 06:30:07.377526+00', '2027-01-01 06:29:57.424528+00'),
+	(8, '1065', 'order', 'order-01a2cff0-feb4-7244-834a-eb413f9941e0', 2, '01a2cff0-ff02-7cd2-89db-d93b573ee2ab', 'order.confirmed', 1, '01a2cff0-feb4-7244-834a-eb413f9941e0', '2027-01-01 06:30:07.362+00', '{"amount": "207.00", "userId": "ada", "currency": "EUR", "sendable": true}', '{"actor": "order", "source": "/order", "causationid": "01a2cff0-fed5-79e6-bde8-c6d1b5a0e804", "traceparent": "00-29c0f18dd1a98021d1165c39b0ed683e-fb035b225ed44c24-01", "correlationid": "01a2cff0-feb4-7c7d-aee5-c8dde0c4184a"}', false, '2027-01-01 06:30:07.377526+00', '2027-01-01 06:29:57.424528+00'),
+	(6, '1065', 'order', 'timeline-01a2cff0-feb4-7244-834a-eb413f9941e0', NULL, '01a2cff0-fed5-7357-ac53-a6c376d57082', 'payment.requested', 1, '01a2cff0-feb4-7244-834a-eb413f9941e0', '2027-01-01 06:30:07.317+00', '{"amount": "207.00", "userId": "ada", "currency": "EUR", "expiresAt": null, "paymentMode": "auto"}', '{"actor": "payment", "source": "/payment", "sequence": "0000000001", "causationid": "01a2cff0-feb4-7c60-ab3e-66c1513b2b70", "traceparent": "00-29c0f18dd1a98021d1165c39b0ed683e-fb035b225ed44c24-01", "correlationid": "01a2cff0-feb4-7c7d-aee5-c8dde0c4184a"}', true, '2027-01-01 06:30:07.377526+00', '2027-01-01 06:29:57.424528+00'),
+	(7, '1065', 'order', 'timeline-01a2cff0-feb4-7244-834a-eb413f9941e0', NULL, '01a2cff0-fed5-79e6-bde8-c6d1b5a0e804', 'payment.confirmed', 2, '01a2cff0-feb4-7244-834a-eb413f9941e0', '2027-01-01 06:30:07.317+00', '{"amount": "207.00", "userId": "ada", "currency": "EUR", "decision": {"seed": null, "policy": "description", "reason": "the description starts with \"test\""}, "attemptId": null, "reference": null}', '{"actor": "payment", "source": "/payment", "sequence": "0000000002", "causationid": "01a2cff0-feb4-7c60-ab3e-66c1513b2b70", "traceparent": "00-29c0f18dd1a98021d1165c39b0ed683e-fb035b225ed44c24-01", "correlationid": "01a2cff0-feb4-7c7d-aee5-c8dde0c4184a"}', true, '2027-01-01 06:30:07.377526+00', '2027-01-01 06:29:57.424528+00'),
+	(10, '1072', 'order', 'order-01a2cff0-feb4-7244-834a-eb413f9941e0', 3, '01a2cff0-ff3f-72a7-a2ea-de0d570a29cc', 'order.sent', 1, '01a2cff0-feb4-7244-834a-eb413f9941e0', '2027-01-01 06:30:07.423+00', '{"amount": "207.00", "userId": "ada", "currency": "EUR", "discount": "0.00"}', '{"actor": "order", "source": "/order", "causationid": "01a2cff0-ff02-7cd2-89db-d93b573ee2ab", "traceparent": "00-29c0f18dd1a98021d1165c39b0ed683e-fb035b225ed44c24-01", "correlationid": "01a2cff0-feb4-7c7d-aee5-c8dde0c4184a"}', false, '2027-01-01 06:30:07.435773+00', '2027-01-01 06:29:57.424528+00'),
+	(11, '1076', 'order', 'timeline-01a2cff0-fe6e-799a-b52e-df1970f783c5', NULL, '01a2cff0-ff3c-7d3a-a8cc-4c6b81d1fdb2', 'voucher.issued', 2, '01a2cff0-fe6e-799a-b52e-df1970f783c5', '2027-01-01 06:30:07.413+00', '{"code": "46F8-SCXY-SBKD", "amount": "5.00", "locked": true, "userId": "ada", "currency": "EUR", "expiresAt": "2027-04-01T06:30:07.413Z"}', '{"actor": "voucher", "source": "/voucher", "sequence": "0000000001", "causationid": "01a2cff0-ff10-7b34-b21f-94667de83796", "traceparent": "00-e806947fcee011e4f00c89d73689983d-6d41f3fb591a872c-01", "correlationid": "01a2cff0-fe71-7cc6-8b6d-23a946ae5eb0"}', true, '2027-01-01 06:30:07.483217+00', '2027-01-01 06:29:57.424528+00'),
+	(12, '1079', 'order', 'timeline-01a2cff0-feb4-7244-834a-eb413f9941e0', NULL, '01a2cff0-ff5e-713b-9b76-c3f2287ee0ce', 'voucher.issued', 2, '01a2cff0-feb4-7244-834a-eb413f9941e0', '2027-01-01 06:30:07.451+00', '{"code": "J89P-AF49-5KWG", "amount": "5.00", "locked": true, "userId": "ada", "currency": "EUR", "expiresAt": "2027-04-01T06:30:07.451Z"}', '{"actor": "voucher", "source": "/voucher", "sequence": "0000000001", "causationid": "01a2cff0-ff3f-72a7-a2ea-de0d570a29cc", "traceparent": "00-29c0f18dd1a98021d1165c39b0ed683e-fb035b225ed44c24-01", "correlationid": "01a2cff0-feb4-7c7d-aee5-c8dde0c4184a"}', true, '2027-01-01 06:30:07.508905+00', '2027-01-01 06:29:57.424528+00'),
+	(13, '1085', 'order', 'order-01a2cff0-fe6e-799a-b52e-df1970f783c5', 4, '01a2cff0-ffe9-7f7b-86ad-3f6c387ff3ac', 'order.delivered', 1, '01a2cff0-fe6e-799a-b52e-df1970f783c5', '2027-01-01 06:30:07.592+00', '{"amount": "207.00", "userId": "ada", "currency": "EUR"}', '{"actor": "order", "source": "/order", "causationid": "01a2cff0-ff10-7b34-b21f-94667de83796", "traceparent": "00-e806947fcee011e4f00c89d73689983d-6d41f3fb591a872c-01", "correlationid": "01a2cff0-fe71-7cc6-8b6d-23a946ae5eb0"}', false, '2027-01-01 06:30:07.594928+00', '2027-01-01 06:29:57.424528+00'),
+	(14, '1085', 'order', 'order-01a2cff0-feb4-7244-834a-eb413f9941e0', 4, '01a2cff0-ffe9-76de-924e-4c666bb62704', 'order.delivered', 1, '01a2cff0-feb4-7244-834a-eb413f9941e0', '2027-01-01 06:30:07.592+00', '{"amount": "207.00", "userId": "ada", "currency": "EUR"}', '{"actor": "order", "source": "/order", "causationid": "01a2cff0-ff3f-72a7-a2ea-de0d570a29cc", "traceparent": "00-29c0f18dd1a98021d1165c39b0ed683e-fb035b225ed44c24-01", "correlationid": "01a2cff0-feb4-7c7d-aee5-c8dde0c4184a"}', false, '2027-01-01 06:30:07.594928+00', '2027-01-01 06:29:57.424528+00'),
+	(15, '1090', 'order', 'order-01a2cff1-0032-70d7-9987-610b8d5a51cf', 1, '01a2cff1-0033-7dcb-9df4-92ed0a51e6b0', 'order.created', 2, '01a2cff1-0032-70d7-9987-610b8d5a51cf', '2027-01-01 06:30:07.666+00', '{"items": [], "amount": "207.00", "userId": "ada", "currency": "EUR", "discount": "0.00", "description": "test", "paymentMode": "auto", "voucherCode": null}', '{"actor": "ada", "source": "/order", "traceparent": "00-b0df17777304c94bffefab6653b669b5-e0826540888364fc-01", "correlationid": "01a2cff1-0033-746b-85db-aa89690f3af3"}', false, '2027-01-01 06:30:07.667657+00', '2027-01-01 06:29:57.424528+00'),
+	(16, '1094', 'order', 'order-01a2cff1-003b-73c3-b846-875d2f3a3a1e', 1, '01a2cff1-003b-76fa-b970-0678ab100dd6', 'order.created', 2, '01a2cff1-003b-73c3-b846-875d2f3a3a1e', '2027-01-01 06:30:07.675+00', '{"items": [], "amount": "207.00", "userId": "ada", "currency": "EUR", "discount": "0.00", "description": "test", "paymentMode": "manual", "voucherCode": null}', '{"actor": "ada", "source": "/order", "traceparent": "00-4feeeb2ea80ab5f1c8d02dd35adff473-2c17d4e7a83bc2ff-01", "correlationid": "01a2cff1-003b-7e1f-b898-fad5afb8e16e"}', false, '2027-01-01 06:30:07.67939+00', '2027-01-01 06:29:57.424528+00'),
+	(20, '1096', 'order', 'order-01a2cff1-0032-70d7-9987-610b8d5a51cf', 2, '01a2cff1-004a-7e5a-8b68-09ed8454750d', 'order.confirmed', 1, '01a2cff1-0032-70d7-9987-610b8d5a51cf', '2027-01-01 06:30:07.689+00', '{"amount": "207.00", "userId": "ada", "currency": "EUR", "sendable": true}', '{"actor": "order", "source": "/order", "causationid": "01a2cff1-0038-75fc-b9d4-acd5d365c6bc", "traceparent": "00-b0df17777304c94bffefab6653b669b5-e0826540888364fc-01", "correlationid": "01a2cff1-0033-746b-85db-aa89690f3af3"}', false, '2027-01-01 06:30:07.690793+00', '2027-01-01 06:29:57.424528+00'),
+	(17, '1096', 'order', 'order-01a2cff1-0047-7d4f-b616-0b35137532e1', 1, '01a2cff1-0047-795f-9363-4c5601042e27', 'order.created', 2, '01a2cff1-0047-7d4f-b616-0b35137532e1', '2027-01-01 06:30:07.687+00', '{"items": [], "amount": "209.00", "userId": "ada", "currency": "EUR", "discount": "0.00", "description": "test", "paymentMode": "auto", "voucherCode": null}', '{"actor": "ada", "source": "/order", "traceparent": "00-b1030f72f870e2700d6f386c0722856f-96932e3b17f32c53-01", "correlationid": "01a2cff1-0047-716b-b730-38fca9267dd0"}', false, '2027-01-01 06:30:07.690793+00', '2027-01-01 06:29:57.424528+00'),
+	(18, '1096', 'order', 'timeline-01a2cff1-0032-70d7-9987-610b8d5a51cf', NULL, '01a2cff1-0038-7b8c-a836-2ea455383956', 'payment.requested', 1, '01a2cff1-0032-70d7-9987-610b8d5a51cf', '2027-01-01 06:30:07.672+00', '{"amount": "207.00", "userId": "ada", "currency": "EUR", "expiresAt": null, "paymentMode": "auto"}', '{"actor": "payment", "source": "/payment", "sequence": "0000000001", "causationid": "01a2cff1-0033-7dcb-9df4-92ed0a51e6b0", "traceparent": "00-b0df17777304c94bffefab6653b669b5-e0826540888364fc-01", "correlationid": "01a2cff1-0033-746b-85db-aa89690f3af3"}', true, '2027-01-01 06:30:07.690793+00', '2027-01-01 06:29:57.424528+00'),
+	(19, '1096', 'order', 'timeline-01a2cff1-0032-70d7-9987-610b8d5a51cf', NULL, '01a2cff1-0038-75fc-b9d4-acd5d365c6bc', 'payment.confirmed', 2, '01a2cff1-0032-70d7-9987-610b8d5a51cf', '2027-01-01 06:30:07.672+00', '{"amount": "207.00", "userId": "ada", "currency": "EUR", "decision": {"seed": null, "policy": "description", "reason": "the description starts with \"test\""}, "attemptId": null, "reference": null}', '{"actor": "payment", "source": "/payment", "sequence": "0000000002", "causationid": "01a2cff1-0033-7dcb-9df4-92ed0a51e6b0", "traceparent": "00-b0df17777304c94bffefab6653b669b5-e0826540888364fc-01", "correlationid": "01a2cff1-0033-746b-85db-aa89690f3af3"}', true, '2027-01-01 06:30:07.690793+00', '2027-01-01 06:29:57.424528+00'),
+	(21, '1105', 'order', 'order-01a2cff1-0032-70d7-9987-610b8d5a51cf', 3, '01a2cff1-0056-76c9-959a-32c2de182c40', 'order.sent', 1, '01a2cff1-0032-70d7-9987-610b8d5a51cf', '2027-01-01 06:30:07.702+00', '{"amount": "207.00", "userId": "ada", "currency": "EUR", "discount": "0.00"}', '{"actor": "order", "source": "/order", "causationid": "01a2cff1-004a-7e5a-8b68-09ed8454750d", "traceparent": "00-b0df17777304c94bffefab6653b669b5-e0826540888364fc-01", "correlationid": "01a2cff1-0033-746b-85db-aa89690f3af3"}', false, '2027-01-01 06:30:07.705603+00', '2027-01-01 06:29:57.424528+00'),
+	(22, '1106', 'order', 'timeline-01a2cff1-003b-73c3-b846-875d2f3a3a1e', NULL, '01a2cff1-0048-7ebc-abe7-f059da88dc15', 'payment.requested', 1, '01a2cff1-003b-73c3-b846-875d2f3a3a1e', '2027-01-01 06:30:07.688+00', '{"amount": "207.00", "userId": "ada", "currency": "EUR", "expiresAt": "2027-01-02T06:30:07.688Z", "paymentMode": "manual"}', '{"actor": "payment", "source": "/payment", "sequence": "0000000001", "causationid": "01a2cff1-003b-76fa-b970-0678ab100dd6", "traceparent": "00-4feeeb2ea80ab5f1c8d02dd35adff473-2c17d4e7a83bc2ff-01", "correlationid": "01a2cff1-003b-7e1f-b898-fad5afb8e16e"}', true, '2027-01-01 06:30:07.710897+00', '2027-01-01 06:29:57.424528+00'),
+	(23, '1115', 'order', 'timeline-01a2cff1-0032-70d7-9987-610b8d5a51cf', NULL, '01a2cff1-0068-76a5-ba3b-d1247de3b099', 'voucher.issued', 2, '01a2cff1-0032-70d7-9987-610b8d5a51cf', '2027-01-01 06:30:07.719+00', '{"code": "M99J-6DPB-TRZB", "amount": "5.00", "locked": true, "userId": "ada", "currency": "EUR", "expiresAt": "2027-04-01T06:30:07.719Z"}', '{"actor": "voucher", "source": "/voucher", "sequence": "0000000001", "causationid": "01a2cff1-0056-76c9-959a-32c2de182c40", "traceparent": "00-b0df17777304c94bffefab6653b669b5-e0826540888364fc-01", "correlationid": "01a2cff1-0033-746b-85db-aa89690f3af3"}', true, '2027-01-01 06:30:07.737988+00', '2027-01-01 06:29:57.424528+00'),
+	(24, '1120', 'order', 'order-01a2cff1-00e8-726e-9979-c4a6100e81b1', 1, '01a2cff1-00e8-758c-a6a3-90f61ffe8339', 'order.created', 2, '01a2cff1-00e8-726e-9979-c4a6100e81b1', '2027-01-01 06:30:07.848+00', '{"items": [], "amount": "208.00", "userId": "ada", "currency": "EUR", "discount": "0.00", "description": "test", "paymentMode": "auto", "voucherCode": null}', '{"actor": "ada", "source": "/order", "traceparent": "00-566b068722aaf334cf3e5505dcd56fff-3724595080e5bf69-01", "correlationid": "01a2cff1-00e8-7cda-a1c9-449c1e7bbde4"}', false, '2027-01-01 06:30:07.849025+00', '2027-01-01 06:29:57.424528+00'),
+	(25, '1132', 'order', 'order-01a2cff1-053b-734b-9282-482c8c42c34e', 1, '01a2cff1-053c-72fd-b8f9-2fdb6ec424a8', 'order.created', 2, '01a2cff1-053b-734b-9282-482c8c42c34e', '2027-01-01 06:30:08.956+00', '{"items": [], "amount": "210.00", "userId": "ada", "currency": "EUR", "discount": "0.00", "description": "test", "paymentMode": "auto", "voucherCode": null}', '{"actor": "ada", "source": "/order", "traceparent": "00-7b7185c87dc33af49922feb4dc57d45b-f083be0ab29133bf-01", "correlationid": "01a2cff1-053c-7c98-979a-ce1651f59617"}', false, '2027-01-01 06:30:08.957722+00', '2027-01-01 06:29:57.424528+00');
+INSERT INTO eventing.fired_timers VALUES
+	('01a2cff0-fe6e-799a-b52e-df1970f783c5', '01a2cff0-fec9-7764-9818-286cd798f6e9', 'order', 'dispatch-01a2cff0-fe6e-799a-b52e-df1970f783c5', 'order.dispatch-due', '2027-01-01 06:30:07.377526+00'),
+	('01a2cff0-feb4-7244-834a-eb413f9941e0', '01a2cff0-ff02-74a3-b5c1-c6c18166408f', 'order', 'dispatch-01a2cff0-feb4-7244-834a-eb413f9941e0', 'order.dispatch-due', '2027-01-01 06:30:07.435773+00'),
+	('01a2cff0-fe6e-799a-b52e-df1970f783c5', '01a2cff0-ff10-7091-a19f-16f20f8fc863', 'order', 'delivery-01a2cff0-fe6e-799a-b52e-df1970f783c5', 'order.delivery-due', '2027-01-01 06:30:07.594928+00'),
+	('01a2cff0-feb4-7244-834a-eb413f9941e0', '01a2cff0-ff40-7c5a-b7ce-b5268bcc6fab', 'order', 'delivery-01a2cff0-feb4-7244-834a-eb413f9941e0', 'order.delivery-due', '2027-01-01 06:30:07.594928+00'),
+	('01a2cff1-0032-70d7-9987-610b8d5a51cf', '01a2cff1-004a-75e5-b2c6-536d947aeb97', 'order', 'dispatch-01a2cff1-0032-70d7-9987-610b8d5a51cf', 'order.dispatch-due', '2027-01-01 06:30:07.705603+00');
+
+
+
+
+INSERT INTO eventing.inbox VALUES
+	('/payment', '01a2cff0-fe9c-7ae3-ad18-fd26241bc15d', 'order', '2027-01-01 06:30:07.315705+00', '2027-01-01 06:30:07.258+00', 1),
+	('/payment', '01a2cff0-fe9c-7b08-8d08-d9263c8c5dd8', 'order', '2027-01-01 06:30:07.315705+00', '2027-01-01 06:30:07.258+00', 1),
+	('/payment', '01a2cff0-fed5-7357-ac53-a6c376d57082', 'order', '2027-01-01 06:30:07.377526+00', '2027-01-01 06:30:07.317+00', 1),
+	('/payment', '01a2cff0-fed5-79e6-bde8-c6d1b5a0e804', 'order', '2027-01-01 06:30:07.377526+00', '2027-01-01 06:30:07.317+00', 1),
+	('/voucher', '01a2cff0-ff3c-7d3a-a8cc-4c6b81d1fdb2', 'order', '2027-01-01 06:30:07.483217+00', '2027-01-01 06:30:07.413+00', 1),
+	('/voucher', '01a2cff0-ff5e-713b-9b76-c3f2287ee0ce', 'order', '2027-01-01 06:30:07.508905+00', '2027-01-01 06:30:07.451+00', 1),
+	('/payment', '01a2cff1-0038-75fc-b9d4-acd5d365c6bc', 'order', '2027-01-01 06:30:07.690793+00', '2027-01-01 06:30:07.672+00', 1),
+	('/payment', '01a2cff1-0038-7b8c-a836-2ea455383956', 'order', '2027-01-01 06:30:07.690793+00', '2027-01-01 06:30:07.672+00', 1),
+	('/payment', '01a2cff1-0048-7ebc-abe7-f059da88dc15', 'order', '2027-01-01 06:30:07.710897+00', '2027-01-01 06:30:07.688+00', 1),
+	('/voucher', '01a2cff1-0068-76a5-ba3b-d1247de3b099', 'order', '2027-01-01 06:30:07.737988+00', '2027-01-01 06:30:07.719+00', 1);
+INSERT INTO eventing.instances VALUES
+	('00875ace-5478-4645-8556-79a79512411a pid:[4026531836] 11291 b5efb60d-cc79-4bec-a222-d63647942c92', 'order', 'ordermill', 'f32cde2f-f37e-4eff-8aae-e70646d50bdf', 'own', '{"order": ["payment.requested", "payment.confirmed", "payment.confirmation-withdrawn", "payment.reconfirmed", "payment.declined", "payment.refunded", "payment.refund-failed", "payment.reversed", "payment.disputed", "payment.dispute-closed", "payment.voided", "voucher.issued", "voucher.redeemed", "voucher.rejected", "voucher.released", "voucher.revoked", "voucher.expired"]}', '{"order": []}', '2027-01-01 06:30:06.641872+00', '2027-01-01 06:30:06.641872+00', '[]');
+
+
+
+
+
+
+
+
+
+
+
+
+
+INSERT INTO eventing.relays VALUES
+	('order', '1117:1117:', '1117:1117:', 0, '00875ace-5478-4645-8556-79a79512411a pid:[4026531836] 11291 b5efb60d-cc79-4bec-a222-d63647942c92', '2027-01-01 06:30:12.846846+00', '{"last": {"newest": "23", "origin": "2027-01-01T06:29:57.424528Z", "snapshot": "1117:1117:"}, "next": {"newest": "23", "origin": "2027-01-01T06:29:57.424528Z", "snapshot": "1117:1117:"}}');
+
+
+
+INSERT INTO eventing.samples VALUES
+	('order', '2027-01-01 06:30:00+00', 'order', 0, 0, 0, 0, 0, 0);
+
+INSERT INTO eventing.schema_versions VALUES
+	(1, '2027-01-01 06:30:05.953912+00', '2027-01-01 06:29:57.424528+00'),
+	(2, '2027-01-01 06:30:05.953912+00', '2027-01-01 06:29:57.424528+00'),
+	(3, '2027-01-01 06:30:05.953912+00', '2027-01-01 06:29:57.424528+00'),
+	(4, '2027-01-01 06:30:05.953912+00', '2027-01-01 06:29:57.424528+00'),
+	(5, '2027-01-01 06:30:05.953912+00', '2027-01-01 06:29:57.424528+00'),
+	(6, '2027-01-01 06:30:05.953912+00', '2027-01-01 06:29:57.424528+00'),
+	(7, '2027-01-01 06:30:05.953912+00', '2027-01-01 06:29:57.424528+00'),
+	(8, '2027-01-01 06:30:05.953912+00', '2027-01-01 06:29:57.424528+00');
+INSERT INTO eventing.streams VALUES
+	('order', 'order', 'orders'),
+	('timeline', NULL, NULL),
+	('recorded', NULL, NULL),
+	('notes', NULL, NULL),
+	('approvals', NULL, NULL);
+
+INSERT INTO eventing.timers VALUES
+	('delivery-01a2cff1-0032-70d7-9987-610b8d5a51cf', 'order', '01a2cff1-0056-70ab-9c2f-c650ae29c386', '2027-01-01 07:30:07.702+00', 'order.delivery-due', '01a2cff1-0032-70d7-9987-610b8d5a51cf', NULL, '{"causationid": "01a2cff1-0056-76c9-959a-32c2de182c40", "traceparent": "00-b0df17777304c94bffefab6653b669b5-e0826540888364fc-01", "correlationid": "01a2cff1-0033-746b-85db-aa89690f3af3"}', NULL, 0, NULL, NULL);
+
+INSERT INTO public.migrations VALUES
+	(1, 1764000000020, 'ServiceTables1764000000020'),
+	(2, 1764000000021, 'Streams1764000000021'),
+	(3, 1764000000022, 'ResponsesByTime1764000000022'),
+	(4, 1764000000023, 'RebuildOrigin1764000000023'),
+	(5, 1764000100000, 'Orders1764000100000'),
+	(6, 1764000100001, 'OrdersOfEveryone1764000100001'),
+	(7, 1764000100002, 'OrderDetails1764000100002'),
+	(8, 1764000100003, 'OrderKeys1764000100003'),
+	(9, 1764000100004, 'KeysOfStoredOrders1764000100004'),
+	(10, 1764000100005, 'LostDisputes1764000100005'),
+	(11, 1764000100006, 'Parcels1764000100006'),
+	(12, 1764000100007, 'OpenReturns1764000100007'),
+	(13, 1764000100008, 'NoSearchIndexes1764000100008'),
+	(14, 1764000100009, 'BillingAddress1764000100009'),
+	(15, 1764000100010, 'RewrittenKeys1764000100010'),
+	(16, 1764000100011, 'BillingAndVoucherKeys1764000100011');
+INSERT INTO public.order_changes OVERRIDING SYSTEM VALUE VALUES
+	(16, '01a2cff1-053b-734b-9282-482c8c42c34e');
+INSERT INTO public.order_keys VALUES
+	('01a2cff0-fe6e-799a-b52e-df1970f783c5', '', 'delivered confirmed', '2027-01-01 06:30:07.215+00'),
+	('01a2cff0-feb4-7244-834a-eb413f9941e0', '', 'delivered confirmed', '2027-01-01 06:30:07.284+00'),
+	('01a2cff1-0032-70d7-9987-610b8d5a51cf', '', 'sent confirmed', '2027-01-01 06:30:07.666+00'),
+	('01a2cff1-003b-73c3-b846-875d2f3a3a1e', '', 'created pending', '2027-01-01 06:30:07.675+00'),
+	('01a2cff1-0047-7d4f-b616-0b35137532e1', '', 'created none', '2027-01-01 06:30:07.687+00'),
+	('01a2cff1-00e8-726e-9979-c4a6100e81b1', '', 'created none', '2027-01-01 06:30:07.848+00');
+INSERT INTO public.order_keys_turn VALUES
+	(true, 2, 2, NULL, 2, NULL);
+INSERT INTO public.ordermill_origin VALUES
+	('postgres', true);
+INSERT INTO public.orders VALUES
+	('01a2cff0-fe6e-799a-b52e-df1970f783c5', 'ada', 207.00, 'EUR', 'test', '[{"name": "mug", "price": "69.00", "quantity": 3}]', 'delivered', NULL, 'auto', NULL, 0.00, '2027-01-01 06:30:07.215+00', '2027-01-01 06:30:07.592+00', 4, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL),
+	('01a2cff0-feb4-7244-834a-eb413f9941e0', 'ada', 207.00, 'EUR', 'test', '[]', 'delivered', NULL, 'auto', NULL, 0.00, '2027-01-01 06:30:07.284+00', '2027-01-01 06:30:07.592+00', 4, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL),
+	('01a2cff1-003b-73c3-b846-875d2f3a3a1e', 'ada', 207.00, 'EUR', 'test', '[]', 'created', NULL, 'manual', NULL, 0.00, '2027-01-01 06:30:07.675+00', '2027-01-01 06:30:07.675+00', 1, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL),
+	('01a2cff1-0047-7d4f-b616-0b35137532e1', 'ada', 209.00, 'EUR', 'test', '[]', 'created', NULL, 'auto', NULL, 0.00, '2027-01-01 06:30:07.687+00', '2027-01-01 06:30:07.687+00', 1, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL),
+	('01a2cff1-0032-70d7-9987-610b8d5a51cf', 'ada', 207.00, 'EUR', 'test', '[]', 'sent', NULL, 'auto', NULL, 0.00, '2027-01-01 06:30:07.666+00', '2027-01-01 06:30:07.702+00', 3, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL),
+	('01a2cff1-00e8-726e-9979-c4a6100e81b1', 'ada', 208.00, 'EUR', 'test', '[]', 'created', NULL, 'auto', NULL, 0.00, '2027-01-01 06:30:07.848+00', '2027-01-01 06:30:07.848+00', 1, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL),
+	('01a2cff1-053b-734b-9282-482c8c42c34e', 'ada', 210.00, 'EUR', 'test', '[]', 'created', NULL, 'auto', NULL, 0.00, '2027-01-01 06:30:08.956+00', '2027-01-01 06:30:08.956+00', 1, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+SELECT pg_catalog.setval('eventing.dead_letters_id_seq', 1, false);
+SELECT pg_catalog.setval('eventing.event_log_position_seq', 25, true);
+SELECT pg_catalog.setval('eventing.saga_events_position_seq', 1, false);
+SELECT pg_catalog.setval('public.migrations_id_seq', 16, true);
+SELECT pg_catalog.setval('public.order_changes_position_seq', 16, true);
+ALTER TABLE ONLY eventing.answers
+    ADD CONSTRAINT answers_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.clock
+    ADD CONSTRAINT clock_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.consumers
+    ADD CONSTRAINT consumers_pkey PRIMARY KEY (consumer);
+ALTER TABLE ONLY eventing.dead_letters
+    ADD CONSTRAINT dead_letters_letter_id_key UNIQUE (letter_id);
+ALTER TABLE ONLY eventing.dead_letters
+    ADD CONSTRAINT dead_letters_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.deleted_events
+    ADD CONSTRAINT deleted_events_pkey PRIMARY KEY (service);
+ALTER TABLE ONLY eventing.event_log
+    ADD CONSTRAINT event_log_pkey PRIMARY KEY ("position");
+ALTER TABLE ONLY eventing.event_log
+    ADD CONSTRAINT event_log_stream_version UNIQUE (stream, version);
+ALTER TABLE ONLY eventing.fired_timers
+    ADD CONSTRAINT fired_timers_pkey PRIMARY KEY (subject, id);
+ALTER TABLE ONLY eventing.group_lanes
+    ADD CONSTRAINT group_lanes_pkey PRIMARY KEY (consumer, group_key, priority, written_at);
+ALTER TABLE ONLY eventing.group_rates
+    ADD CONSTRAINT group_rates_pkey PRIMARY KEY (consumer, group_key, written_at);
+ALTER TABLE ONLY eventing.held_events
+    ADD CONSTRAINT held_events_pkey PRIMARY KEY (subject_id, "position");
+ALTER TABLE ONLY eventing.held_subjects
+    ADD CONSTRAINT held_subjects_key UNIQUE (consumer, source, subject);
+ALTER TABLE ONLY eventing.held_subjects
+    ADD CONSTRAINT held_subjects_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.inbox
+    ADD CONSTRAINT inbox_message PRIMARY KEY (source, id, service);
+ALTER TABLE ONLY eventing.instances
+    ADD CONSTRAINT instances_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.job_results
+    ADD CONSTRAINT job_results_pkey PRIMARY KEY (event_id, source, consumer);
+ALTER TABLE ONLY eventing.jobs
+    ADD CONSTRAINT jobs_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.lag_samples
+    ADD CONSTRAINT lag_samples_pkey PRIMARY KEY (at);
+ALTER TABLE ONLY eventing.lane_cursors
+    ADD CONSTRAINT lane_cursors_pkey PRIMARY KEY (consumer, version);
+ALTER TABLE ONLY eventing.lanes
+    ADD CONSTRAINT lanes_pkey PRIMARY KEY (consumer, group_key, priority);
+ALTER TABLE ONLY eventing.letter_errors
+    ADD CONSTRAINT letter_errors_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.operations
+    ADD CONSTRAINT operations_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.pauses
+    ADD CONSTRAINT pauses_pkey PRIMARY KEY (consumer);
+ALTER TABLE ONLY eventing.queues
+    ADD CONSTRAINT queues_pkey PRIMARY KEY (consumer);
+ALTER TABLE ONLY eventing.rates
+    ADD CONSTRAINT rates_pkey PRIMARY KEY (consumer);
+ALTER TABLE ONLY eventing.rebuilds
+    ADD CONSTRAINT rebuilds_pkey PRIMARY KEY (projection);
+ALTER TABLE ONLY eventing.refused_events
+    ADD CONSTRAINT refused_events_pkey PRIMARY KEY ("position");
+ALTER TABLE ONLY eventing.refused_subjects
+    ADD CONSTRAINT refused_subjects_pkey PRIMARY KEY (service, subject);
+ALTER TABLE ONLY eventing.relays
+    ADD CONSTRAINT relays_pkey PRIMARY KEY (service);
+ALTER TABLE ONLY eventing.replays
+    ADD CONSTRAINT replays_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.saga_events
+    ADD CONSTRAINT saga_events_pkey PRIMARY KEY (consumer, subject, id);
+ALTER TABLE ONLY eventing.sagas
+    ADD CONSTRAINT sagas_pkey PRIMARY KEY (consumer, subject);
+ALTER TABLE ONLY eventing.samples
+    ADD CONSTRAINT samples_pkey PRIMARY KEY (consumer, at);
+ALTER TABLE ONLY eventing.schedules
+    ADD CONSTRAINT schedules_pkey PRIMARY KEY (consumer, name);
+ALTER TABLE ONLY eventing.schema_versions
+    ADD CONSTRAINT schema_versions_pkey PRIMARY KEY (version);
+ALTER TABLE ONLY eventing.streams
+    ADD CONSTRAINT streams_pkey PRIMARY KEY (category);
+ALTER TABLE ONLY eventing.streams
+    ADD CONSTRAINT streams_projection_key UNIQUE (projection);
+ALTER TABLE ONLY eventing.timer_requests
+    ADD CONSTRAINT timer_requests_pkey PRIMARY KEY (key, service);
+ALTER TABLE ONLY eventing.timers
+    ADD CONSTRAINT timers_key PRIMARY KEY (key, service);
+ALTER TABLE ONLY eventing.tries
+    ADD CONSTRAINT tries_body PRIMARY KEY (body_hash, service);
+ALTER TABLE ONLY public.migrations
+    ADD CONSTRAINT "PK_8c82d7f526340ab734260ea46be" PRIMARY KEY (id);
+ALTER TABLE ONLY public.order_changes
+    ADD CONSTRAINT order_changes_pkey PRIMARY KEY ("position");
+ALTER TABLE ONLY public.order_keys
+    ADD CONSTRAINT order_keys_pkey PRIMARY KEY (id, key);
+ALTER TABLE ONLY public.order_keys_turn
+    ADD CONSTRAINT order_keys_turn_pkey PRIMARY KEY (only_row);
+ALTER TABLE ONLY public.ordermill_origin
+    ADD CONSTRAINT ordermill_origin_pkey PRIMARY KEY (url_database);
+ALTER TABLE ONLY public.orders
+    ADD CONSTRAINT orders_pkey PRIMARY KEY (id);
+CREATE INDEX answers_answered_at ON eventing.answers USING btree (answered_at);
+CREATE INDEX dead_letters_parked_at ON eventing.dead_letters USING btree (parked_at, letter_id);
+CREATE INDEX event_log_appended_at ON eventing.event_log USING brin (appended_at) WITH (autosummarize='on');
+CREATE INDEX event_log_expiring ON eventing.event_log USING btree (appended_at) WHERE (stream IS NULL);
+CREATE INDEX event_log_subject ON eventing.event_log USING btree (subject) WHERE (stream IS NULL);
+CREATE INDEX event_log_transaction ON eventing.event_log USING btree (transaction_id, "position");
+CREATE INDEX fired_timers_fired_at ON eventing.fired_timers USING btree (fired_at);
+CREATE INDEX group_lanes_due ON eventing.group_lanes USING btree (consumer, priority, due) WHERE isfinite(due);
+CREATE INDEX group_rates_not_before ON eventing.group_rates USING btree (not_before);
+CREATE INDEX held_events_event ON eventing.held_events USING btree (event_id);
+CREATE INDEX held_subjects_due ON eventing.held_subjects USING btree (consumer, due);
+CREATE INDEX held_subjects_failed ON eventing.held_subjects USING btree (consumer, letter_id) WHERE (error IS NOT NULL);
+CREATE INDEX inbox_handled_at ON eventing.inbox USING btree (handled_at);
+CREATE INDEX job_results_cancelled ON eventing.job_results USING btree (consumer) WHERE is_new_cancellation;
+CREATE INDEX job_results_ended_at ON eventing.job_results USING btree (ended_at);
+CREATE INDEX jobs_due ON eventing.jobs USING btree (consumer, due, id) WHERE (key IS NULL);
+CREATE INDEX jobs_event ON eventing.jobs USING btree (event_id) WHERE (source IS NOT NULL);
+CREATE UNIQUE INDEX jobs_key ON eventing.jobs USING btree (key, service) WHERE (key IS NOT NULL);
+CREATE INDEX jobs_lane ON eventing.jobs USING btree (consumer, priority, group_key, due, id) WHERE (priority IS NOT NULL);
+CREATE INDEX jobs_timers_due ON eventing.jobs USING btree (consumer, due, id) WHERE (key IS NOT NULL);
+CREATE INDEX jobs_timers_subject ON eventing.jobs USING btree (subject) WHERE (key IS NOT NULL);
+CREATE INDEX jobs_turn ON eventing.jobs USING btree (consumer, group_key) WHERE (turn IS NOT NULL);
+CREATE INDEX lanes_due ON eventing.lanes USING btree (consumer, priority, due) WHERE isfinite(due);
+CREATE INDEX letter_errors_redriven_at ON eventing.letter_errors USING btree (redriven_at);
+CREATE INDEX operations_at ON eventing.operations USING btree (at, id);
+CREATE INDEX operations_event_id ON eventing.operations USING btree (event_id);
+CREATE INDEX refused_events_subject ON eventing.refused_events USING btree (service, subject, "position");
+CREATE INDEX refused_subjects_due ON eventing.refused_subjects USING btree (service, due);
+CREATE INDEX replays_open ON eventing.replays USING btree (service, consumer, created_at, id) WHERE (outcome IS NULL);
+CREATE INDEX saga_events_stored_at ON eventing.saga_events USING btree (stored_at);
+CREATE INDEX sagas_ended_at ON eventing.sagas USING btree (ended_at) WHERE (ended_at IS NOT NULL);
+CREATE INDEX sagas_not_started ON eventing.sagas USING btree (since) WHERE (started_at IS NULL);
+CREATE INDEX sagas_step ON eventing.sagas USING btree (consumer, step, since, subject) WHERE (step <> ''::text);
+CREATE INDEX samples_at ON eventing.samples USING btree (at);
+CREATE INDEX timers_due ON eventing.timers USING btree (service, due);
+CREATE INDEX timers_subject ON eventing.timers USING btree (subject);
+CREATE INDEX order_keys_in_order ON public.order_keys USING btree (key, state, created_at, id);
+CREATE INDEX orders_by_number ON public.orders USING btree ("right"((id)::text, 8), created_at DESC, id DESC);
+CREATE INDEX orders_by_status ON public.orders USING btree (status, created_at DESC, id DESC);
+CREATE INDEX orders_by_time ON public.orders USING btree (created_at DESC, id DESC);
+CREATE INDEX orders_of_user ON public.orders USING btree (user_id, created_at DESC, id DESC);
+CREATE INDEX orders_partly_sent ON public.orders USING btree (created_at DESC, id DESC) WHERE partly_sent;
+CREATE INDEX orders_with_open_return ON public.orders USING btree (created_at DESC, id DESC) WHERE (returns @> '[{"status": "open"}]'::jsonb);
+CREATE TRIGGER check_positions BEFORE INSERT ON eventing.event_log FOR EACH STATEMENT WHEN ((current_setting('eventing.positions'::text, true) IS DISTINCT FROM 'checked'::text)) EXECUTE FUNCTION eventing.check_positions();
+CREATE TRIGGER forward_lane BEFORE INSERT ON eventing.lanes FOR EACH ROW WHEN (((new.priority >= 0) AND (new.due <> '1970-01-01 00:00:00+00'::timestamp with time zone))) EXECUTE FUNCTION eventing.forward_lane();
+CREATE TRIGGER keep_refused BEFORE DELETE ON eventing.event_log FOR EACH ROW EXECUTE FUNCTION eventing.keep_refused();
+CREATE CONSTRAINT TRIGGER on_timer_request AFTER INSERT ON eventing.timer_requests DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN ((new.id <> '00000000-0000-0000-0000-000000000000'::uuid)) EXECUTE FUNCTION eventing.on_timer_request();
+CREATE TRIGGER order_changes_on_insert AFTER INSERT ON eventing.event_log REFERENCING NEW TABLE AS written FOR EACH STATEMENT EXECUTE FUNCTION public.note_order_changes();
+CREATE TRIGGER order_changes_on_update AFTER UPDATE ON eventing.event_log REFERENCING NEW TABLE AS written FOR EACH STATEMENT EXECUTE FUNCTION public.note_order_changes();
+ALTER TABLE ONLY eventing.saga_events
+    ADD CONSTRAINT saga_events_consumer_subject_fkey FOREIGN KEY (consumer, subject) REFERENCES eventing.sagas(consumer, subject) ON DELETE CASCADE;
+GRANT SELECT ON TABLE public.ordermill_origin TO PUBLIC;
+\connect ordermill_payment
+
+-- Dumped from database version 18.6
+-- Dumped by pg_dump version 18.6
+
+SET statement_timeout = 0;
+SET lock_timeout = 0;
+SET idle_in_transaction_session_timeout = 0;
+SET client_encoding = 'UTF8';
+SET standard_conforming_strings = on;
+SELECT pg_catalog.set_config('search_path', '', false);
+SET check_function_bodies = false;
+SET xmloption = content;
+SET client_min_messages = warning;
+SET row_security = off;
+CREATE SCHEMA eventing;
+CREATE TYPE eventing.claim_request AS (
+	claim uuid,
+	lease_ms double precision,
+	max_jobs integer,
+	max_bytes integer,
+	since timestamp with time zone,
+	since_id text
+);
+CREATE TYPE eventing.claimed_job AS (
+	key text,
+	id text,
+	due timestamp with time zone,
+	rounds integer,
+	state text,
+	first_failed_at timestamp with time zone,
+	was_claimed boolean,
+	body text,
+	envelope text
+);
+CREATE TYPE eventing.held_job AS (
+	key text,
+	id text,
+	claim uuid,
+	error text
+);
+CREATE TYPE eventing.job_change AS (
+	key text,
+	id text,
+	claim uuid,
+	rounds integer,
+	new_rounds integer,
+	error text,
+	clears_error boolean,
+	state text,
+	ends_any_claim boolean,
+	new_claim uuid,
+	lease_ms double precision,
+	delay_ms double precision,
+	is_held boolean,
+	letter_id uuid
+);
+CREATE TYPE eventing.start_report AS (
+	group_key text,
+	turn uuid,
+	ago_ms double precision
+);
+CREATE TYPE eventing.lane_request AS (
+	consumer text,
+	is_timers boolean,
+	claim uuid,
+	lease_ms double precision,
+	max_jobs integer,
+	max_bytes integer,
+	max_per_turn integer,
+	max_per_subject integer,
+	busy_subjects text[],
+	max_running integer,
+	spacing_ms double precision,
+	reports_starts boolean,
+	has_unique_ids boolean,
+	freed_groups text[],
+	returned_groups text[],
+	starts eventing.start_report[]
+);
+CREATE TYPE eventing.reader AS (
+	consumer text,
+	only_types text[],
+	except_types text[],
+	only_redriven_runs boolean
+);
+CREATE FUNCTION eventing.add_event_to_inbox(of_consumer text, of_instance text, of_source text, of_id text, time_ms double precision, of_tries integer, skips_cancelled boolean) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET lock_timeout TO '250ms'
+    AS $$
+declare
+  -- An assignment is cheaper than PERFORM, which starts a query.
+  locked text := pg_advisory_xact_lock_shared(1868000006, hashtext(of_instance));
+begin
+  if skips_cancelled and eventing.is_cancelled(of_consumer, of_source, of_id) then
+    return false;
+  end if;
+  insert into eventing.inbox (service, source, id, event_time, tries)
+  values (of_consumer, of_source, of_id, to_timestamp(time_ms / 1000), of_tries) on conflict do nothing;
+  return found;
+end $$;
+CREATE FUNCTION eventing.add_to_inbox(of_consumer text, of_instance text, records json) RETURNS TABLE(added_source text, added_id text)
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET lock_timeout TO '250ms'
+    SET plan_cache_mode TO 'force_generic_plan'
+    AS $$
+begin
+  perform pg_advisory_xact_lock_shared(1868000006, hashtext(of_instance));
+  return query
+    insert into eventing.inbox (service, source, id, event_time, tries)
+    select of_consumer, source, id, to_timestamp(time / 1000), tries
+    from json_to_recordset(records) as record (source text, id text, time float8, tries integer) order by source, id
+    on conflict do nothing returning source, id;
+end $$;
+
+
+SET default_tablespace = '';
+
+SET default_table_access_method = heap;
+CREATE TABLE eventing.timer_requests (
+    key text NOT NULL,
+    service text NOT NULL,
+    id uuid NOT NULL,
+    consumer text,
+    due timestamp with time zone NOT NULL,
+    type text NOT NULL,
+    subject text NOT NULL,
+    data jsonb,
+    metadata jsonb,
+    body bytea,
+    envelope text
+);
+CREATE FUNCTION eventing.apply_timer_request(timer eventing.timer_requests) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  named_id uuid;
+begin
+  delete from eventing.timer_requests where key = timer.key and service = timer.service and id = timer.id;
+  if not found then
+    return;
+  end if;
+
+  perform eventing.take_timer_key(timer.service, timer.key, false, false);
+  perform from eventing.timers
+  where key = timer.key and coalesce(service = timer.service, false)
+    and isfinite(due) and (claimed_until is null or starts_with(metadata ->> '_under', claim::text));
+  if found then
+    return;
+  end if;
+  named_id := eventing.lock_named_timer(timer.service, timer.key);
+  perform from eventing.jobs
+  where id = named_id and (claimed_until is null or starts_with(envelope::json ->> 'under', claim::text) or strpos(envelope, '"repeat":{') > 0);
+  if found then
+    return;
+  end if;
+
+  if timer.consumer is null then
+    perform eventing.write_default_timer(timer, true);
+  else
+    perform eventing.write_named_timer(timer, true);
+  end if;
+end $$;
+CREATE FUNCTION eventing.body_of_run(body bytea, run_id uuid, planned_time text) RETURNS bytea
+    LANGUAGE sql STABLE
+    AS $$
+  select convert_to(
+    regexp_replace(
+      regexp_replace(convert_from(body, 'UTF8'), '(?<=[{,]"id":")[^"]*', run_id::text),
+      '(?<=[{,]"time":")[^"]*', planned_time),
+    'UTF8')
+$$;
+CREATE FUNCTION eventing.cancel_timer(of_service text, of_key text) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+declare
+  was_requested boolean := eventing.withdraw_timer_requests(of_service, of_key);
+  was_deleted boolean := eventing.take_timer_key(of_service, of_key, true, true);
+begin
+  return was_requested or was_deleted;
+end $$;
+CREATE FUNCTION eventing.check_positions() RETURNS trigger
+    LANGUAGE plpgsql SECURITY DEFINER
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+begin
+  perform eventing.repair_positions();
+  perform set_config('eventing.positions', 'checked', false);
+  return null;
+end $$;
+CREATE FUNCTION eventing.claim_events(reader eventing.reader, request eventing.claim_request) RETURNS SETOF eventing.claimed_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  since_id uuid := request.since_id;
+  job record;
+  claimed_ids uuid[];
+  bytes bigint := 0;
+begin
+  for job in
+    select id, due, rounds, postponed, first_failed_at, claimed_until, body, envelope from eventing.jobs
+    where consumer = reader.consumer and key is null and (due, id) >= (request.since, since_id) and due <= now()
+      and (claimed_until is null or claimed_until < now())
+      and (reader.only_redriven_runs is null or (type = subject and service is null))
+    order by due, id limit request.max_jobs for update skip locked
+  loop
+    return next row(job.id::text, job.id::text, job.due, job.rounds, job.postponed, job.first_failed_at, job.claimed_until is not null,
+      encode(job.body, 'base64'), job.envelope);
+    claimed_ids := claimed_ids || job.id;
+    bytes := bytes + octet_length(job.body);
+    exit when bytes >= request.max_bytes;
+  end loop;
+
+  update eventing.jobs set claim = request.claim, claimed_until = now() + request.lease_ms * interval '1 ms' where id = any (claimed_ids);
+
+  return next eventing.next_due_at((
+    select due from eventing.jobs
+    where consumer = reader.consumer and key is null and due > now() and due < now() + interval '2 s'
+    order by due limit 1));
+end $$;
+CREATE FUNCTION eventing.claim_from_lanes(of_consumer text, of_priorities integer[], woken text[], new_claim uuid, claim_ms double precision, most integer, most_bytes integer, per_turn integer, most_running integer, spacing_ms double precision) RETURNS text
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+declare
+  request eventing.lane_request;
+  result text;
+begin
+  request.consumer := of_consumer;
+  request.is_timers := 10 = any (of_priorities);
+  request.claim := new_claim;
+  request.lease_ms := claim_ms;
+  request.max_jobs := most;
+  request.max_bytes := most_bytes;
+  request.max_per_turn := per_turn;
+  request.max_per_subject := most;
+  request.busy_subjects := '{}';
+  request.max_running := most_running;
+  request.spacing_ms := claim_from_lanes.spacing_ms;
+  request.reports_starts := false;
+  request.has_unique_ids := false;
+  request.freed_groups := '{}';
+  request.returned_groups := woken;
+  request.starts := '{}';
+  result := eventing.claim_lanes(request);
+  insert into eventing.lanes (consumer, group_key, priority, due) values (of_consumer, '', of_priorities[1], 'epoch') on conflict do nothing;
+  return result;
+end $$;
+CREATE FUNCTION eventing.claim_lanes(request eventing.lane_request) RETURNS text
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_bitmapscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  cursors eventing.lane_cursors := eventing.lock_lanes(request.consumer, '{}');
+  moment timestamptz := cursors.locked_at;
+  is_limited boolean := request.max_running is not null or request.spacing_ms is not null;
+  of_priority smallint;
+  lane eventing.group_lanes;
+  obstacle record;
+  taken record;
+  -- The jobs of all turns are claimed by one update at the end, which is much cheaper than one for each.
+  claimed_rows tid[] := '{}';
+  claimed_ids uuid[] := '{}';
+  claimed_turns uuid[] := '{}';
+  reclaimed_ids uuid[] := '{}';
+  claimed_subjects text[] := '{}';
+  claimed_events bigint[] := '{}';
+  turns_by_id jsonb;
+  bytes bigint := 0;
+  idle_visits integer := 0;
+  has_yielded boolean := false;
+  skipping_lanes integer := 0;
+  has_more boolean := false;
+begin
+  perform eventing.record_starts(request, moment);
+  perform eventing.wake_lanes(request, cursors.priorities, moment);
+
+  <<priorities>>
+  foreach of_priority in array cursors.priorities loop
+    continue when (of_priority = 10) <> request.is_timers;
+    loop
+      has_more := cardinality(claimed_ids) >= request.max_jobs or bytes >= request.max_bytes or idle_visits >= 1000;
+      exit priorities when has_more;
+
+      moment := greatest(clock_timestamp(), moment + interval '1 microsecond');
+      select * into lane from eventing.group_lanes
+      where consumer = request.consumer and priority = of_priority and isfinite(due) and due between cursors.reached[of_priority] and moment
+      order by due limit 1;
+      cursors.reached[of_priority] := coalesce(lane.due, moment);
+      exit when not found;
+
+      -- A lane that this claim has visited already is up to date, and lists jobs whose rows are not claimed yet.
+      if lane.written_at <= cursors.locked_at and lane.running <> '{}' then
+        lane := eventing.refresh_lane(lane, moment);
+      end if;
+
+      if is_limited then
+        obstacle := eventing.find_obstacle(request, cursors, lane, moment);
+        if obstacle.until is not null then
+          has_yielded := has_yielded or obstacle.is_rival;
+          idle_visits := idle_visits + 1;
+          lane.due := obstacle.until;
+          lane.waits_for := 'limit';
+          perform eventing.store_lane(lane, moment);
+          continue;
+        end if;
+      end if;
+
+      taken := eventing.take_turn(request, lane, moment,
+        least(request.max_per_turn, request.max_jobs - cardinality(claimed_ids)), request.max_bytes - bytes, claimed_ids, claimed_subjects, claimed_events,
+        skipping_lanes);
+      if taken.skipped > 0 then
+        skipping_lanes := skipping_lanes + 1;
+      end if;
+      if taken.ids = '{}' then
+        idle_visits := idle_visits + 1;
+        continue;
+      end if;
+      claimed_rows := claimed_rows || taken.row_ids;
+      claimed_ids := claimed_ids || taken.ids;
+      claimed_turns := claimed_turns || array_fill(taken.ids[1], array[cardinality(taken.ids)]);
+      reclaimed_ids := reclaimed_ids || taken.reclaimed_ids;
+      claimed_subjects := claimed_subjects || taken.subjects;
+      claimed_events := claimed_events || taken.events;
+      bytes := bytes + taken.bytes;
+      if request.spacing_ms is not null then
+        perform eventing.reserve_start(request, lane.group_key, taken.ids[1], moment);
+      end if;
+    end loop;
+  end loop;
+
+  turns_by_id := jsonb_object(claimed_ids::text[], claimed_turns::text[]);
+  -- A row that was changed or locked meanwhile is not claimed, and its lane finds it again when the claim would have expired.
+  update eventing.jobs
+  set claim = request.claim, claimed_until = moment + request.lease_ms * interval '1 ms', turn = (turns_by_id ->> id::text)::uuid
+  where ctid = any (array(select ctid from eventing.jobs where ctid = any (claimed_rows) for update skip locked));
+
+  update eventing.lane_cursors set reached = cursors.reached where consumer = cursors.consumer and version = cursors.version;
+  return json_build_object('claimed', claimed_ids, 'reclaimed', reclaimed_ids, 'hasYielded', has_yielded, 'hasSkipped', skipping_lanes > 0,
+    'nextMs', case when has_more then 0
+      else ceil(extract(epoch from eventing.first_due_lanes(request.consumer, request.is_timers) - clock_timestamp()) * 1000) end);
+end $$;
+CREATE FUNCTION eventing.claim_named_timers(reader eventing.reader, request eventing.claim_request) RETURNS SETOF eventing.claimed_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  since_id uuid := request.since_id;
+  timer record;
+  claimed_ids uuid[];
+  bytes bigint := 0;
+begin
+  for timer in
+    select key, id, due, rounds, postponed, first_failed_at, claimed_until, body, envelope from eventing.jobs
+    where consumer = reader.consumer and key is not null and (due, id) >= (request.since, since_id) and due <= now()
+      and (claimed_until is null or claimed_until < now())
+    order by due, id limit request.max_jobs for update skip locked
+  loop
+    return next row(timer.key, timer.id::text, timer.due, timer.rounds, timer.postponed, timer.first_failed_at, timer.claimed_until is not null,
+      encode(timer.body, 'base64'), timer.envelope);
+    claimed_ids := claimed_ids || timer.id;
+    bytes := bytes + octet_length(timer.body);
+    exit when bytes >= request.max_bytes;
+  end loop;
+
+  update eventing.jobs set claim = request.claim, claimed_until = now() + request.lease_ms * interval '1 ms' where id = any (claimed_ids);
+
+  return next eventing.next_due_at((
+    select due from eventing.jobs
+    where consumer = reader.consumer and key is not null and due > now() and due < now() + interval '2 s'
+    order by due limit 1));
+end $$;
+CREATE FUNCTION eventing.claim_ordered(reader eventing.reader, request eventing.claim_request) RETURNS SETOF eventing.claimed_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  held record;
+  event record;
+  bytes bigint := 0;
+begin
+  for held in
+    select id, head, due, rounds, postponed, first_failed_at, claim from eventing.held_subjects
+    where consumer = reader.consumer and due between request.since and now()
+    order by due limit request.max_jobs for update skip locked
+  loop
+    update eventing.held_subjects set claim = request.claim, due = now() + request.lease_ms * interval '1 ms' where id = held.id;
+    select body, envelope into event from eventing.held_events where subject_id = held.id and position = held.head;
+    return next row(held.id::text, held.head::text, held.due, held.rounds, held.postponed, held.first_failed_at, held.claim is not null,
+      encode(event.body, 'base64'), event.envelope);
+    bytes := bytes + coalesce(octet_length(event.body), 0);
+    exit when bytes >= request.max_bytes;
+  end loop;
+
+  return next eventing.next_due_at((
+    select due from eventing.held_subjects
+    where consumer = reader.consumer and due > now() and due < now() + interval '2 s'
+    order by due limit 1));
+end $$;
+CREATE FUNCTION eventing.claim_runs(reader eventing.reader, request eventing.claim_request) RETURNS SETOF eventing.claimed_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET jit TO 'off'
+    AS $$
+declare
+  schedule eventing.schedules;
+begin
+  for schedule in
+    select * from eventing.schedules
+    where consumer = reader.consumer and name = any (reader.only_types) and cardinality(runs) > 0 and coalesce(retry_at, runs[1]) <= now()
+      and (claimed_until is null or claimed_until < now())
+    order by coalesce(retry_at, runs[1]), name collate "C" limit request.max_jobs for update skip locked
+  loop
+    update eventing.schedules set claim = request.claim, claimed_until = now() + request.lease_ms * interval '1 ms'
+    where consumer = schedule.consumer and name = schedule.name;
+    return next row(schedule.name, (extract(epoch from schedule.runs[1]) * 1000)::bigint::text, coalesce(schedule.retry_at, schedule.runs[1]),
+      schedule.rounds, schedule.postponed, schedule.first_failed_at, schedule.claimed_until is not null, null::text, null::text);
+  end loop;
+
+  return next eventing.next_due_at((
+    select min(due) from eventing.schedules, coalesce(retry_at, runs[1], next_run) due
+    where consumer = reader.consumer and name = any (reader.only_types) and due > now() and due < now() + interval '2 s'));
+end $$;
+CREATE FUNCTION eventing.claim_timers(reader eventing.reader, request eventing.claim_request) RETURNS SETOF eventing.claimed_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  timer record;
+  bytes bigint := 0;
+begin
+  for timer in
+    select key, id, due, rounds, claimed_until, type, subject, data, metadata from eventing.timers
+    where service = reader.consumer and due between request.since and now() and (claimed_until is null or claimed_until < now())
+      and (reader.only_types is null or type = any (reader.only_types))
+      and (reader.except_types is null or type <> all (reader.except_types))
+    order by due limit request.max_jobs for update skip locked
+  loop
+    update eventing.timers set claim = request.claim, claimed_until = now() + request.lease_ms * interval '1 ms'
+    where key = timer.key and id = timer.id;
+    return next row(timer.key, timer.id::text, timer.due, timer.rounds, timer.metadata ->> '_postponed', null::timestamptz,
+      timer.claimed_until is not null, timer.data::text,
+      json_build_object('type', timer.type, 'subject', timer.subject, 'metadata', timer.metadata - '_postponed' - '_under')::text);
+    bytes := bytes + coalesce(octet_length(timer.data::text), 0);
+    exit when bytes >= request.max_bytes;
+  end loop;
+
+  return next eventing.next_due_at((
+    select due from eventing.timers
+    where service = reader.consumer and due > now() and due < now() + interval '2 s'
+      and (reader.only_types is null or type = any (reader.only_types))
+      and (reader.except_types is null or type <> all (reader.except_types))
+    order by due limit 1));
+end $$;
+CREATE FUNCTION eventing.defer_events(of_consumer text, changes eventing.job_change[]) RETURNS SETOF boolean
+    LANGUAGE sql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+  select eventing.defer_job(change) from unnest(changes) change
+$$;
+CREATE FUNCTION eventing.defer_job(change eventing.job_change) RETURNS boolean
+    LANGUAGE plpgsql
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  update eventing.jobs
+  set rounds = greatest(rounds, change.new_rounds),
+    error = case when not change.clears_error then coalesce(change.error, error) end,
+    postponed = case when rounds <= change.rounds then change.state else postponed end,
+    first_failed_at = coalesce(first_failed_at, case when change.error is not null then now() end)
+  where id = change.id::uuid and (claim = change.claim or rounds < change.new_rounds);
+  if not found then
+    return false;
+  end if;
+
+  update eventing.jobs
+  set claim = change.new_claim,
+    claimed_until = now() + change.lease_ms * interval '1 ms',
+    due = coalesce(now() + change.delay_ms * interval '1 ms', due),
+    turn = case when change.new_claim is not null then turn end
+  where id = change.id::uuid and (claim is null or claim = change.claim or change.ends_any_claim);
+  return found;
+end $$;
+CREATE FUNCTION eventing.defer_named_timers(of_consumer text, changes eventing.job_change[]) RETURNS SETOF boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  change eventing.job_change;
+begin
+  foreach change in array changes loop
+    perform from eventing.jobs where id = change.id::uuid for update skip locked;
+    if found then
+      return next eventing.defer_job(change);
+    else
+      return next false;
+    end if;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.defer_ordered(of_consumer text, changes eventing.job_change[]) RETURNS SETOF boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  change eventing.job_change;
+begin
+  perform eventing.lock_subjects(array(select key::uuid from unnest(changes)));
+  foreach change in array changes loop
+    update eventing.held_subjects
+    set rounds = greatest(rounds, change.new_rounds),
+      error = case when not change.clears_error then coalesce(change.error, error) end,
+      postponed = case when rounds <= change.rounds then change.state else postponed end,
+      first_failed_at = coalesce(first_failed_at, case when change.error is not null then now() end)
+    where id = change.key::uuid and (claim = change.claim or (rounds < change.new_rounds and head = change.id::bigint));
+    if not found then
+      return next false;
+      continue;
+    end if;
+
+    update eventing.held_subjects
+    set claim = change.new_claim,
+      due = case when change.is_held then 'infinity' else coalesce(now() + change.delay_ms * interval '1 ms', now()) end,
+      letter_id = change.letter_id
+    where id = change.key::uuid and (claim is null or claim = change.claim or change.ends_any_claim);
+    return next found;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.defer_runs(of_consumer text, changes eventing.job_change[]) RETURNS SETOF boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET jit TO 'off'
+    AS $$
+declare
+  change eventing.job_change;
+begin
+  perform eventing.lock_schedules(of_consumer, array(select key from unnest(changes)));
+  foreach change in array changes loop
+    update eventing.schedules
+    set rounds = greatest(rounds, change.new_rounds),
+      error = case when not change.clears_error then coalesce(change.error, error) end,
+      postponed = case when rounds <= change.rounds then change.state else postponed end,
+      first_failed_at = coalesce(first_failed_at, case when change.error is not null then now() end)
+    where consumer = of_consumer and name = change.key
+      and (claim = change.claim or (rounds < change.new_rounds and (extract(epoch from runs[1]) * 1000)::bigint = change.id::bigint));
+    if not found then
+      return next false;
+      continue;
+    end if;
+
+    update eventing.schedules
+    set claim = change.new_claim,
+      claimed_until = now() + change.lease_ms * interval '1 ms',
+      retry_at = coalesce(now() + change.delay_ms * interval '1 ms', retry_at)
+    where consumer = of_consumer and name = change.key and (claim is null or claim = change.claim or change.ends_any_claim);
+    return next found;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.defer_timers(of_consumer text, changes eventing.job_change[]) RETURNS SETOF boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  change eventing.job_change;
+  planned timestamptz;
+  new_metadata jsonb;
+  stored_rounds integer;
+begin
+  foreach change in array changes loop
+    select due + coalesce((select offset_ms from eventing.clock), 0) * interval '1 ms', metadata, rounds
+    into planned, new_metadata, stored_rounds from eventing.timers
+    where key = change.key and id = change.id::uuid and (claim = change.claim or rounds < change.new_rounds) for update skip locked;
+    if not found then
+      return next false;
+      continue;
+    end if;
+
+    -- Event-sourced services store no planned time, so it is saved before the column due changes.
+    new_metadata := jsonb_build_object('time', to_char(planned at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"')) || new_metadata;
+    if stored_rounds <= change.rounds then
+      new_metadata := (new_metadata - '_postponed') || jsonb_strip_nulls(jsonb_build_object('_postponed', change.state::jsonb));
+    end if;
+    update eventing.timers
+    set rounds = greatest(rounds, change.new_rounds),
+      error = case when not change.clears_error then coalesce(change.error, error) end,
+      metadata = new_metadata
+    where key = change.key and id = change.id::uuid;
+
+    update eventing.timers
+    set claim = change.new_claim,
+      claimed_until = now() + change.lease_ms * interval '1 ms',
+      due = case when change.is_held then 'infinity' else coalesce(now() + change.delay_ms * interval '1 ms', due) end
+    where key = change.key and id = change.id::uuid and (claim is null or claim = change.claim or change.ends_any_claim);
+    return next found;
+  end loop;
+end $$;
+CREATE TABLE eventing.jobs (
+    id uuid DEFAULT gen_random_uuid() NOT NULL,
+    consumer text NOT NULL,
+    due timestamp with time zone DEFAULT now() NOT NULL,
+    claim uuid,
+    claimed_until timestamp with time zone,
+    rounds integer DEFAULT 0 NOT NULL,
+    error text,
+    first_failed_at timestamp with time zone,
+    postponed text,
+    event_id text NOT NULL,
+    type text NOT NULL,
+    subject text NOT NULL,
+    body bytea NOT NULL,
+    envelope text NOT NULL,
+    service text,
+    key text,
+    priority smallint,
+    group_key text,
+    source text,
+    turn uuid
+);
+CREATE FUNCTION eventing.end_of_rate_limit(job eventing.jobs) RETURNS timestamp with time zone
+    LANGUAGE sql STABLE
+    AS $$
+  select nullif(not_before, 'infinity') from eventing.group_rates
+  where consumer = job.consumer and group_key = job.group_key order by written_at desc limit 1
+$$;
+CREATE FUNCTION eventing.envelope_under(envelope text, note text) RETURNS text
+    LANGUAGE sql IMMUTABLE
+    AS $_$
+  select regexp_replace(envelope, '(,"under":"[^"]*")?[}]$', '') || coalesce(',"under":"' || note || '"', '') || '}'
+$_$;
+CREATE FUNCTION eventing.find_default_timers(of_keys text[], of_ids text[]) RETURNS TABLE(timer_id text, timer_key text, timer_subject text, timer_claim uuid, is_repeating boolean)
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    SET plan_cache_mode TO 'force_generic_plan'
+    AS $$
+begin
+  return query
+    select wanted, key, subject, claim, false
+    from eventing.timers,
+      unnest(array[id::text, case when starts_with(metadata ->> '_under', claim::text) then split_part(metadata ->> '_under', ' ', 2) end]) wanted
+    where key = any (of_keys) and wanted = any (of_ids);
+end $$;
+CREATE FUNCTION eventing.find_named_timers(of_keys text[], of_ids text[]) RETURNS TABLE(timer_id text, timer_key text, timer_subject text, timer_claim uuid, is_repeating boolean)
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    SET plan_cache_mode TO 'force_generic_plan'
+    AS $$
+declare
+  row_ids uuid[] := eventing.find_timer_ids(of_keys);
+begin
+  return query
+    select wanted, key, subject, claim, wanted = id::text and strpos(envelope, '"repeat":{') > 0
+    from eventing.jobs,
+      unnest(array[id::text, case when starts_with(envelope::json ->> 'under', claim::text) then split_part(envelope::json ->> 'under', ' ', 2) end]) wanted
+    where id = any (row_ids) and wanted = any (of_ids);
+end $$;
+CREATE FUNCTION eventing.find_next_start(request eventing.lane_request, of_group text, running_turns uuid[], first_claim_ends timestamp with time zone, moment timestamp with time zone) RETURNS timestamp with time zone
+    LANGUAGE plpgsql
+    AS $$
+declare
+  spacing interval := request.spacing_ms * interval '1 ms';
+  rate eventing.group_rates;
+begin
+  select * into rate from eventing.group_rates where consumer = request.consumer and group_key = of_group order by written_at desc limit 1;
+  if rate.not_before = 'infinity' and rate.turn = any (running_turns) then
+    return first_claim_ends;
+  end if;
+
+  -- The turn has ended without a report, so it may have started just now. A late report corrects this.
+  if rate.not_before = 'infinity' then
+    perform eventing.store_rate(request.consumer, of_group, moment + spacing, rate.turn, moment);
+    return moment + spacing;
+  end if;
+
+  -- A deploy may have relaxed the limit since the row was written.
+  rate.not_before := least(rate.not_before, rate.written_at + spacing);
+  return case when rate.not_before > moment then rate.not_before end;
+end $$;
+CREATE TABLE eventing.group_lanes (
+    consumer text NOT NULL,
+    group_key text NOT NULL,
+    priority smallint NOT NULL,
+    written_at timestamp with time zone NOT NULL,
+    due timestamp with time zone NOT NULL,
+    waits_for text,
+    since timestamp with time zone NOT NULL,
+    since_id uuid DEFAULT '00000000-0000-0000-0000-000000000000'::uuid NOT NULL,
+    checked_at timestamp with time zone DEFAULT now() NOT NULL,
+    last_turn_at timestamp with time zone DEFAULT '-infinity'::timestamp with time zone NOT NULL,
+    running text[] DEFAULT '{}'::text[] NOT NULL,
+    turns uuid[] DEFAULT '{}'::uuid[] NOT NULL,
+    first_claim_ends timestamp with time zone
+);
+CREATE TABLE eventing.lane_cursors (
+    consumer text NOT NULL,
+    version bigint NOT NULL,
+    locked_at timestamp with time zone DEFAULT now() NOT NULL,
+    priorities smallint[] DEFAULT '{}'::smallint[] NOT NULL,
+    reached timestamp with time zone[] DEFAULT array_fill('-infinity'::timestamp with time zone, ARRAY[11], ARRAY[0]) NOT NULL
+);
+CREATE FUNCTION eventing.find_obstacle(request eventing.lane_request, cursors eventing.lane_cursors, lane eventing.group_lanes, moment timestamp with time zone, OUT until timestamp with time zone, OUT is_rival boolean) RETURNS record
+    LANGUAGE plpgsql
+    AS $$
+declare
+  other eventing.group_lanes;
+  turns uuid[] := lane.turns;
+  first_claim_ends timestamptz := lane.first_claim_ends;
+  own_last_turn timestamptz := lane.last_turn_at;
+  rival_last_turn timestamptz := '-infinity';
+  rival eventing.group_lanes;
+  urgent eventing.group_lanes;
+begin
+  is_rival := false;
+  if cardinality(cursors.priorities) > 1 then
+    for other in select * from eventing.lanes_of_group(lane.consumer, lane.group_key, array_remove(cursors.priorities, lane.priority)) loop
+      if other.written_at <= cursors.locked_at and other.running <> '{}' then
+        other := eventing.refresh_lane(other, moment);
+      end if;
+      turns := turns || other.turns;
+      first_claim_ends := least(first_claim_ends, other.first_claim_ends);
+      if (other.priority = 10) = (lane.priority = 10) then
+        own_last_turn := greatest(own_last_turn, other.last_turn_at);
+        if other.priority > lane.priority and (other.due <= moment or other.waits_for = 'limit') then
+          urgent := other;
+        end if;
+      else
+        rival_last_turn := greatest(rival_last_turn, other.last_turn_at);
+        -- A lane that has been due for longer has no worker with a free slot.
+        if other.due between moment - interval '3 s' and moment or (other.due > moment and other.waits_for = 'limit') then
+          rival := other;
+        end if;
+      end if;
+    end loop;
+  end if;
+
+  -- A slow claim may have read that time a while ago, and a lane that is stored with a past time could lie behind the cursor forever.
+  first_claim_ends := greatest(first_claim_ends, moment + interval '100 ms');
+  if request.spacing_ms is not null then
+    until := eventing.find_next_start(request, lane.group_key, turns, first_claim_ends, moment);
+  end if;
+  if until is null and cardinality(turns) >= request.max_running then
+    until := first_claim_ends;
+  end if;
+  if until is not null then
+    return;
+  end if;
+
+  -- The group has room, which goes to its more urgent jobs first. Timers and events take turns for the last of it, and timers begin.
+  if rival.due is not null and (request.spacing_ms is not null or cardinality(turns) = request.max_running - 1) then
+    is_rival := rival_last_turn < own_last_turn or (rival_last_turn = own_last_turn and rival.priority = 10);
+  end if;
+  if is_rival then
+    urgent := rival;
+  end if;
+  if urgent.due > moment then
+    urgent.due := moment;
+    perform eventing.store_lane(urgent, moment);
+  end if;
+  if urgent.due is not null then
+    until := moment + interval '50 ms';
+  end if;
+end $$;
+CREATE FUNCTION eventing.find_timer_ids(of_keys text[]) RETURNS uuid[]
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_sort TO 'off'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    SET plan_cache_mode TO 'force_generic_plan'
+    AS $$
+begin
+  return array(select id from eventing.jobs where key = any (of_keys) order by key);
+end $$;
+CREATE FUNCTION eventing.find_unsorted(of_consumer text, is_timers boolean, since timestamp with time zone, since_id uuid) RETURNS TABLE(job_id uuid, job_due timestamp with time zone, job_body text, job_envelope text)
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_bitmapscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  max_passed constant integer := 10000;
+  max_jobs constant integer := 500;
+  max_bytes constant integer := 4 * 1024 * 1024;
+  job record;
+  jobs integer := 0;
+  bytes bigint := 0;
+begin
+  for job in
+    select * from (
+      select *, row_number() over () = max_passed as is_last from (
+        (select id, due, priority, body, envelope from eventing.jobs
+         where not is_timers and consumer = of_consumer and key is null and (due, id) >= (since, since_id) and due <= now()
+         order by due, id limit max_passed)
+        union all
+        (select id, due, priority, body, envelope from eventing.jobs
+         where is_timers and consumer = of_consumer and key is not null and (due, id) >= (since, since_id) and due <= now()
+         order by due, id limit max_passed)) ahead) numbered
+    where priority is null or is_last
+  loop
+    if job.priority is null then
+      return query values (job.id, job.due, encode(job.body, 'base64'), job.envelope);
+      jobs := jobs + 1;
+      bytes := bytes + octet_length(job.body);
+    end if;
+    if job.is_last or jobs >= max_jobs or bytes >= max_bytes then
+      return query values (job.id, job.due, null::text, null::text);
+      return;
+    end if;
+  end loop;
+  return query values (null::uuid, eventing.first_due_unsorted(of_consumer, is_timers, now() + interval '1 microsecond'), null::text, null::text);
+end $$;
+CREATE FUNCTION eventing.finish_events(of_consumer text, held eventing.held_job[]) RETURNS SETOF eventing.held_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  same_claim record;
+begin
+  for same_claim in select claim, array_agg(id::uuid) as ids from unnest(held) group by claim loop
+    return query
+      delete from eventing.jobs where id = any (same_claim.ids) and claim = same_claim.claim
+      returning id::text, id::text, claim, null::text;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.finish_named_timers(of_consumer text, held eventing.held_job[]) RETURNS SETOF eventing.held_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+  timer record;
+begin
+  foreach job in array held loop
+    delete from eventing.jobs
+    where id = (select id from eventing.jobs where id = job.id::uuid and claim = job.claim for update skip locked)
+    returning subject, id, consumer, key, type into timer;
+    continue when not found;
+
+    insert into eventing.fired_timers (subject, id, consumer, key, type)
+    values (timer.subject, timer.id, timer.consumer, timer.key, timer.type) on conflict do nothing;
+    return next job;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.finish_ordered(of_consumer text, held eventing.held_job[]) RETURNS SETOF eventing.held_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+  finished_position bigint;
+begin
+  perform eventing.lock_subjects(array(select key::uuid from unnest(held)));
+  foreach job in array held loop
+    update eventing.held_subjects
+    set head = head + 1, due = now(), claim = null, rounds = 0, error = null, first_failed_at = null, letter_id = null, postponed = null
+    where id = job.key::uuid and claim = job.claim and head < tail
+    returning head - 1 into finished_position;
+    if not found then
+      delete from eventing.held_subjects where id = job.key::uuid and claim = job.claim returning head into finished_position;
+    end if;
+    continue when not found;
+
+    delete from eventing.held_events where subject_id = job.key::uuid and position = finished_position;
+    return next job;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.finish_runs(of_consumer text, held eventing.held_job[]) RETURNS SETOF eventing.held_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+begin
+  perform eventing.lock_schedules(of_consumer, array(select key from unnest(held)));
+  foreach job in array held loop
+    update eventing.schedules
+    set claim = null, claimed_until = null, retry_at = null, runs = runs[2:], rounds = 0, error = null, first_failed_at = null, postponed = null,
+      last_run = runs[1], last_ended_at = now(), last_error = left(job.error, 2000)
+    where consumer = of_consumer and name = job.key and claim = job.claim;
+    if found then
+      return next job;
+    end if;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.fire_default_timer(of_key text, of_id uuid, of_subject text, of_claim uuid, may_be_replaced boolean) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  timer record;
+begin
+  delete from eventing.timers where key = of_key and coalesce(id = of_id, false) returning service, type into timer;
+  if found then
+    insert into eventing.fired_timers (subject, id, consumer, key, type)
+    values (of_subject, of_id, timer.service, of_key, timer.type) on conflict do nothing;
+    return true;
+  end if;
+  if may_be_replaced then
+    -- No later step settles a timer of the default consumer, so its successor is released here.
+    update eventing.timers set claim = null, claimed_until = null where key = of_key and claim = of_claim and claimed_until is not null;
+    if found then
+      return true;
+    end if;
+  end if;
+  return exists (select from eventing.fired_timers where subject = of_subject and id = of_id);
+end $$;
+CREATE FUNCTION eventing.fire_named_timer(of_key text, of_id uuid, of_subject text, of_claim uuid, may_be_replaced boolean, keeps_row boolean) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  timer record;
+  row_ids uuid[];
+begin
+  if keeps_row then
+    select consumer, type into timer from eventing.jobs where id = of_id for update;
+  else
+    delete from eventing.jobs where id = of_id returning consumer, type into timer;
+  end if;
+  if found then
+    insert into eventing.fired_timers (subject, id, consumer, key, type)
+    values (of_subject, of_id, timer.consumer, of_key, timer.type) on conflict do nothing;
+    return true;
+  end if;
+  if may_be_replaced then
+    row_ids := eventing.find_timer_ids(array[of_key]);
+    if exists (select from eventing.jobs where id = any (row_ids) and claim = of_claim and claimed_until is not null) then
+      -- From now on, find_named_timers no longer finds the timer that has fired.
+      update eventing.jobs set envelope = replace(envelope, ' ' || of_id::text, '')
+      where id = any (row_ids) and strpos(envelope, ' ' || of_id::text) > 0;
+      return true;
+    end if;
+  end if;
+  return exists (select from eventing.fired_timers where subject = of_subject and id = of_id);
+end $$;
+CREATE FUNCTION eventing.first_due_events(reader eventing.reader, since timestamp with time zone) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select due from eventing.jobs
+    where consumer = reader.consumer and key is null and due >= since and due < now() + interval '2 s'
+      and (claimed_until is null or claimed_until < now())
+      and (reader.only_redriven_runs is null or (type = subject and service is null))
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.first_due_lanes(of_consumer text, is_timers boolean) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_bitmapscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  cursors eventing.lane_cursors;
+begin
+  select * into cursors from eventing.lane_cursors where consumer = of_consumer order by version desc limit 1;
+  return (
+    select min(lane.due) from unnest(cursors.priorities) wanted, lateral (
+      select due from eventing.group_lanes
+      where consumer = of_consumer and priority = wanted and isfinite(due)
+        and due >= least(cursors.reached[wanted], now()) and due < now() + interval '2 s'
+      order by due limit 1) lane
+    where (wanted = 10) = is_timers);
+end $$;
+CREATE FUNCTION eventing.first_due_named_timers(reader eventing.reader, since timestamp with time zone) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select due from eventing.jobs
+    where consumer = reader.consumer and key is not null and due >= since and due < now() + interval '2 s'
+      and (claimed_until is null or claimed_until < now())
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.first_due_ordered(reader eventing.reader, since timestamp with time zone) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select due from eventing.held_subjects
+    where consumer = reader.consumer and due >= since and due < now() + interval '2 s'
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.first_due_runs(reader eventing.reader, since timestamp with time zone) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select min(due) from eventing.schedules, coalesce(retry_at, runs[1], next_run) due
+    where consumer = reader.consumer and name = any (reader.only_types) and due < now() + interval '2 s'
+      and (claimed_until is null or claimed_until < now()));
+end $$;
+CREATE FUNCTION eventing.first_due_timers(reader eventing.reader, since timestamp with time zone) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select due from eventing.timers
+    where service = reader.consumer and due >= since and due < now() + interval '2 s' and (claimed_until is null or claimed_until < now())
+      and (reader.only_types is null or type = any (reader.only_types))
+      and (reader.except_types is null or type <> all (reader.except_types))
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.first_due_unsorted(of_consumer text, is_timers boolean, since timestamp with time zone) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_bitmapscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  if is_timers then
+    return (
+      select due from eventing.jobs
+      where consumer = of_consumer and key is not null and priority is null and due >= since and due < now() + interval '2 s'
+      order by due limit 1);
+  end if;
+  return (
+    select due from eventing.jobs
+    where consumer = of_consumer and key is null and priority is null and due >= since and due < now() + interval '2 s'
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.forget_failed_job(of_source text, of_id text, of_type text) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    SET plan_cache_mode TO 'force_generic_plan'
+    AS $$
+begin
+  if not (has_table_privilege('eventing.job_results', 'delete') and has_table_privilege('eventing.consumers', 'select')) then
+    return false;
+  end if;
+  delete from eventing.job_results
+  where event_id = of_id and source = of_source and state = 'failed'
+    and (select eventing.matches_patterns(patterns, of_type) from eventing.consumers where consumer = job_results.consumer);
+  return found;
+end $$;
+CREATE FUNCTION eventing.forward_lane() RETURNS trigger
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+begin
+  perform eventing.open_lanes(new.consumer, array[new.group_key], array[new.priority], array[new.due]);
+  return null;
+end $$;
+CREATE FUNCTION eventing.has_attributes(body bytea, attributes jsonb) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+begin
+  begin
+    return convert_from(body, 'UTF8')::jsonb @> attributes;
+  exception when data_exception then
+    return regexp_replace(convert_from(body, 'UTF8'), '(' || repeat(chr(92), 2) || 'u)(0000|[dD][89a-fA-F]..)', chr(92) || '1fffd', 'g')::jsonb
+      @> attributes;
+  end;
+exception when data_exception or statement_too_complex then
+  return false;
+end $$;
+CREATE FUNCTION eventing.has_open_events(of_consumer text, is_paused boolean, max_rounds integer) RETURNS boolean
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return exists (
+    select from eventing.jobs
+    where consumer = of_consumer and key is null and isfinite(due) and (
+      claimed_until > now()
+      or (not is_paused and due <= now())
+      or (not is_paused and error is not null and (max_rounds is null or rounds between 1 and max_rounds))));
+end $$;
+CREATE FUNCTION eventing.has_open_named_timers(of_consumer text, is_paused boolean, max_rounds integer) RETURNS boolean
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return exists (
+    select from eventing.jobs
+    where consumer = of_consumer and key is not null and isfinite(due)
+      and (claimed_until > now() or (not is_paused and (due <= now() or error is not null))));
+end $$;
+CREATE FUNCTION eventing.has_open_ordered(of_consumer text, is_paused boolean, max_rounds integer) RETURNS boolean
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return exists (
+    select from eventing.held_subjects
+    where consumer = of_consumer and isfinite(due)
+      and ((claim is not null and due > now()) or (not is_paused and (due <= now() or error is not null))));
+end $$;
+CREATE FUNCTION eventing.has_open_runs(of_consumer text, is_paused boolean, max_rounds integer) RETURNS boolean
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET jit TO 'off'
+    AS $$
+begin
+  return exists (
+    select from eventing.schedules, coalesce(retry_at, runs[1], next_run) due
+    where consumer = of_consumer and isfinite(due) and eventing.is_declared(schedules)
+      and (claimed_until > now() or (not is_paused and (due <= now() or error is not null))));
+end $$;
+CREATE FUNCTION eventing.has_open_timers(of_consumer text, is_paused boolean, max_rounds integer) RETURNS boolean
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return eventing.is_handled_live(of_consumer) and exists (
+    select from eventing.timers
+    where service = of_consumer and isfinite(due) and (
+      claimed_until > now()
+      or (not is_paused and due <= now())
+      or (not is_paused and error is not null and rounds between 1 and max_rounds)));
+end $$;
+CREATE FUNCTION eventing.is_cancelled(of_consumer text, of_source text, of_id text) RETURNS boolean
+    LANGUAGE plpgsql STABLE
+    SET enable_seqscan TO 'off'
+    AS $$
+declare
+  known_state text;
+begin
+  select state into known_state from eventing.job_results where event_id = of_id and source = of_source and consumer = of_consumer;
+  return known_state is not distinct from 'cancelled';
+end $$;
+CREATE TABLE eventing.schedules (
+    consumer text NOT NULL,
+    name text NOT NULL,
+    service text NOT NULL,
+    pattern text NOT NULL,
+    time_zone text NOT NULL,
+    missed text NOT NULL,
+    declared_at timestamp with time zone DEFAULT now() NOT NULL,
+    next_run timestamp with time zone NOT NULL,
+    runs timestamp with time zone[] DEFAULT '{}'::timestamp with time zone[] NOT NULL,
+    claim uuid,
+    claimed_until timestamp with time zone,
+    retry_at timestamp with time zone,
+    postponed text,
+    rounds integer DEFAULT 0 NOT NULL,
+    error text,
+    first_failed_at timestamp with time zone,
+    last_run timestamp with time zone,
+    last_ended_at timestamp with time zone,
+    last_error text
+);
+CREATE FUNCTION eventing.is_declared(schedule eventing.schedules) RETURNS boolean
+    LANGUAGE sql STABLE
+    AS $$
+  select exists (
+    select from eventing.instances where schedules -> schedule.consumer @> to_jsonb(schedule.name) and seen_at > now() - interval '30 s')
+$$;
+CREATE FUNCTION eventing.is_handled_live(of_consumer text) RETURNS boolean
+    LANGUAGE sql STABLE
+    AS $$
+  select exists (select from eventing.instances where consumers -> of_consumer <> '[]' and seen_at > now() - interval '30 s')
+$$;
+CREATE FUNCTION eventing.is_request_trigger_on() RETURNS boolean
+    LANGUAGE plpgsql STABLE
+    AS $$
+begin
+  return exists (
+    select from pg_trigger
+    where tgrelid = 'eventing.timer_requests'::regclass and tgname = 'on_timer_request'
+      and tgenabled::text in ('A', case current_setting('session_replication_role') when 'replica' then 'R' else 'O' end));
+end $$;
+CREATE FUNCTION eventing.keep_refused() RETURNS trigger
+    LANGUAGE plpgsql SECURITY DEFINER
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+begin
+  if exists (select from eventing.refused_events where position = old.position) then
+    return null;
+  end if;
+  return old;
+end $$;
+CREATE FUNCTION eventing.lanes_of_group(of_consumer text, of_group text, priorities smallint[]) RETURNS SETOF eventing.group_lanes
+    LANGUAGE sql STABLE
+    AS $$
+  select lane.* from unnest(priorities) wanted, lateral (
+    select * from eventing.group_lanes where consumer = of_consumer and group_key = of_group and priority = wanted
+    order by written_at desc limit 1) lane
+$$;
+CREATE FUNCTION eventing.lock_lanes(of_consumer text, new_priorities smallint[]) RETURNS eventing.lane_cursors
+    LANGUAGE plpgsql
+    AS $$
+declare
+  cursors eventing.lane_cursors;
+begin
+  perform pg_advisory_xact_lock(1868000007, hashtext(of_consumer));
+  select * into cursors from eventing.lane_cursors where consumer = of_consumer order by version desc limit 1;
+  if not found then
+    -- Version 0 stays, so that a statement which cannot see these rows yet fails here too.
+    insert into eventing.lane_cursors (consumer, version) values (of_consumer, 0), (of_consumer, 1) on conflict do nothing;
+    select * into cursors from eventing.lane_cursors where consumer = of_consumer and version = 1;
+  end if;
+
+  -- The server's clock was set back, or a failover has brought another clock.
+  if clock_timestamp() < any (cursors.reached) then
+    cursors.reached := array_fill(timestamptz '-infinity', array[11], array[0]);
+  end if;
+  if not cursors.priorities @> new_priorities then
+    cursors.priorities := array(select priority from generate_series(10, 0, -1) priority where priority = any (cursors.priorities || new_priorities));
+  end if;
+  update eventing.lane_cursors
+  set version = version + 1, locked_at = clock_timestamp(), priorities = cursors.priorities, reached = cursors.reached
+  where consumer = of_consumer and version = cursors.version
+  returning * into cursors;
+  return cursors;
+end $$;
+CREATE FUNCTION eventing.lock_named_timer(of_service text, of_key text) RETURNS uuid
+    LANGUAGE plpgsql
+    SET enable_sort TO 'off'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    SET plan_cache_mode TO 'force_generic_plan'
+    AS $$
+begin
+  return (select id from eventing.jobs where key = any (array[of_key]) and coalesce(service = of_service, false) order by key for update);
+end $$;
+CREATE FUNCTION eventing.lock_schedules(of_consumer text, names text[]) RETURNS void
+    LANGUAGE plpgsql
+    SET jit TO 'off'
+    AS $$
+begin
+  perform from eventing.schedules where consumer = of_consumer and name = any (names) order by name for update;
+end $$;
+CREATE FUNCTION eventing.lock_subjects(ids uuid[]) RETURNS void
+    LANGUAGE plpgsql
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  perform from eventing.held_subjects where id = any (ids) order by source, subject for update;
+end $$;
+CREATE FUNCTION eventing.lock_timer_requests(of_service text, of_key text) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  insert into eventing.timer_requests (key, service, id, due, type, subject)
+  values (of_key, of_service, '00000000-0000-0000-0000-000000000000', '9999-12-31', '', '') on conflict do nothing;
+  if found then
+    delete from eventing.timer_requests where key = of_key and service = of_service;
+  end if;
+end $$;
+CREATE FUNCTION eventing.matches_patterns(patterns jsonb, type text) RETURNS boolean
+    LANGUAGE sql IMMUTABLE
+    AS $_$
+  select exists (
+    select from jsonb_array_elements_text(patterns) pattern
+    where '.' || type ~ ('^' || (
+      select string_agg(
+        case word
+          when '#' then '([.][^.]*)*'
+          when '*' then '[.][^.]*'
+          else '[.]' || regexp_replace(word, '[][' || repeat(chr(92), 2) || '^$|?*+(){}]', repeat(chr(92), 3) || '&', 'g') end,
+        '' order by place)
+      from unnest(string_to_array(pattern, '.')) with ordinality words (word, place)) || '$'))
+$_$;
+CREATE FUNCTION eventing.next_due_at(due timestamp with time zone) RETURNS eventing.claimed_job
+    LANGUAGE sql IMMUTABLE
+    AS $$
+  select row(null, null, due, null, null, null, null, null, null)::eventing.claimed_job
+$$;
+CREATE FUNCTION eventing.next_visit(moment timestamp with time zone, skipping_lanes integer) RETURNS timestamp with time zone
+    LANGUAGE sql STABLE
+    AS $$
+  select to_timestamp(ceil(extract(epoch from moment + interval '50 ms' + skipping_lanes * interval '10 ms') * 4) / 4)
+$$;
+CREATE FUNCTION eventing.next_work_events(reader eventing.reader, max_rounds integer) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select min(greatest(due, eventing.end_of_rate_limit(jobs)))
+    from eventing.jobs
+    where consumer = reader.consumer and key is null
+      and (reader.only_redriven_runs is null or (type = subject and service is null))
+      and (due <= now() or error is null or max_rounds is null or rounds between 1 and max_rounds));
+end $$;
+CREATE FUNCTION eventing.next_work_named_timers(reader eventing.reader, max_rounds integer) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select min(greatest(due, eventing.end_of_rate_limit(jobs)))
+    from eventing.jobs where consumer = reader.consumer and key is not null);
+end $$;
+CREATE FUNCTION eventing.next_work_ordered(reader eventing.reader, max_rounds integer) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (select min(case when claim is null then due else now() end) from eventing.held_subjects where consumer = reader.consumer);
+end $$;
+CREATE FUNCTION eventing.next_work_runs(reader eventing.reader, max_rounds integer) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select min(coalesce(retry_at, runs[1], next_run)) from eventing.schedules
+    where consumer = reader.consumer and name = any (reader.only_types));
+end $$;
+CREATE FUNCTION eventing.next_work_timers(reader eventing.reader, max_rounds integer) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select min(due) from eventing.timers
+    where service = reader.consumer and (due <= now() or error is null or rounds between 1 and max_rounds));
+end $$;
+CREATE FUNCTION eventing.on_timer_request() RETURNS trigger
+    LANGUAGE plpgsql SECURITY DEFINER
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+begin
+  perform eventing.apply_timer_request(new);
+  return null;
+end $$;
+CREATE FUNCTION eventing.open_lanes(of_consumer text, groups text[], priorities smallint[], dues timestamp with time zone[]) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_bitmapscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  locked_at timestamptz := (eventing.lock_lanes(of_consumer, priorities)).locked_at;
+  moment timestamptz := locked_at;
+  opened record;
+  lane eventing.group_lanes;
+begin
+  for opened in select * from unnest(groups, priorities, dues) as opened (group_key, priority, first_due) loop
+    moment := moment + interval '1 microsecond';
+    select * into lane from eventing.group_lanes
+    where consumer = of_consumer and group_key = opened.group_key and priority = opened.priority order by written_at desc limit 1;
+    if not found then
+      insert into eventing.group_lanes (consumer, group_key, priority, written_at, due, since)
+      values (of_consumer, opened.group_key, opened.priority, locked_at, moment, opened.first_due);
+    elsif lane.due > moment or lane.since >= opened.first_due then
+      lane.due := least(lane.due, moment);
+      if lane.since >= opened.first_due then
+        lane.since := opened.first_due;
+        lane.since_id := '00000000-0000-0000-0000-000000000000';
+      end if;
+      perform eventing.store_lane(lane, locked_at);
+    end if;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.record_jobs(of_consumer text, new_state text, jobs json) RETURNS text
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET lock_timeout TO '250ms'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    SET plan_cache_mode TO 'force_generic_plan'
+    AS $$
+declare
+  max_steps constant integer := 40;
+  recorded integer;
+begin
+  for step in 1..max_steps loop
+    -- Reading pg_locks is slow, and nobody can have waited long for a young transaction.
+    if clock_timestamp() - now() > current_setting('deadlock_timeout')::interval - interval '500 milliseconds' then
+      perform from pg_catalog.pg_locks
+      where locktype = 'advisory' and classid = 1868000011 and objsubid = 2
+        and objid in (select (hashtext(of_consumer || ' ' || (job ->> 'id')) & 1023)::oid from json_array_elements(jobs) job)
+        and database = (select oid from pg_catalog.pg_database where datname = current_database())
+        and cardinality(pg_blocking_pids(pid)) > 0;
+      if found then
+        raise 'a transaction that cancels the job is waiting for a lock' using errcode = 'lock_not_available';
+      end if;
+    end if;
+    begin
+      insert into eventing.job_results as known (consumer, state, ended_at, source, event_id, attempt, error, result, subject, extensions)
+      select of_consumer, new_state, clock_timestamp(), job.*
+      from json_to_recordset(jobs) as job (source text, id text, attempt integer, error text, result text, subject text, extensions jsonb)
+      order by id, source
+      on conflict (event_id, source, consumer) do update
+      set state = excluded.state, ended_at = excluded.ended_at, attempt = excluded.attempt, error = excluded.error, result = excluded.result,
+        subject = coalesce(excluded.subject, known.subject), extensions = coalesce(excluded.extensions, known.extensions)
+      where known.state not in ('done', 'cancelled');
+      get diagnostics recorded = row_count;
+      exit;
+    exception when lock_not_available then
+      if step = max_steps then
+        raise;
+      end if;
+    end;
+  end loop;
+
+  if recorded = json_array_length(jobs) then
+    return 'recorded';
+  elsif json_array_length(eventing.without_cancelled_jobs(of_consumer, jobs)) < json_array_length(jobs) then
+    return 'cancelled';
+  end if;
+  return 'done';
+end $$;
+CREATE FUNCTION eventing.record_starts(request eventing.lane_request, moment timestamp with time zone) RETURNS void
+    LANGUAGE plpgsql
+    AS $$
+declare
+  report eventing.start_report;
+  reserved_turn uuid;
+begin
+  foreach report in array request.starts loop
+    select turn into reserved_turn from eventing.group_rates
+    where consumer = request.consumer and group_key = report.group_key order by written_at desc limit 1;
+    if reserved_turn = report.turn then
+      perform eventing.store_rate(request.consumer, report.group_key,
+        moment + coalesce(request.spacing_ms - report.ago_ms, 0) * interval '1 ms', null, moment);
+    end if;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.refresh_lane(INOUT lane eventing.group_lanes, moment timestamp with time zone) RETURNS eventing.group_lanes
+    LANGUAGE plpgsql STABLE
+    AS $$
+declare
+  ids uuid[];
+  first_returned timestamptz;
+begin
+  -- A timer that is set again while it runs gets a new id, and keeps its claim.
+  if lane.priority = 10 then
+    ids := eventing.find_timer_ids(lane.running);
+  else
+    ids := lane.running;
+  end if;
+
+  select coalesce(array_agg(coalesce(key, id::text)) filter (where claimed_until >= moment), '{}'),
+    coalesce(array_agg(distinct turn) filter (where claimed_until >= moment and turn is not null), '{}'),
+    min(greatest(claimed_until, moment + interval '100 ms')) filter (where claimed_until >= moment),
+    min(due) filter (where claimed_until is null or claimed_until < moment)
+  into lane.running, lane.turns, lane.first_claim_ends, first_returned
+  from eventing.jobs where id = any (ids) and coalesce(consumer = lane.consumer, false);
+
+  if first_returned <= lane.since then
+    lane.since := first_returned;
+    lane.since_id := '00000000-0000-0000-0000-000000000000';
+  end if;
+end $$;
+CREATE FUNCTION eventing.release_claimed_job(of_id uuid) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.jobs;
+  of_source text;
+  is_skipped boolean;
+begin
+  select * into job from eventing.jobs where id = of_id;
+  if job.key is null then
+    of_source := coalesce(job.source, '/' || job.service, substring(encode(job.body, 'escape') from '"source":"([^"]*)"'));
+  else
+    of_source := '/timers';
+  end if;
+  is_skipped := eventing.skip_event(job.consumer, of_source, job.event_id);
+  if is_skipped and job.claimed_until < now() then
+    return true;
+  end if;
+  if job.key is not null and strpos(job.envelope, '"repeat":{') > 0 then
+    update eventing.jobs set envelope = regexp_replace(envelope, ',"repeat":[{][^}]*[}]', '') where id = job.id;
+  end if;
+  return false;
+end $$;
+CREATE FUNCTION eventing.release_logged_event(of_service text, of_source text, of_id text, of_type text, of_subject text, is_published boolean) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+declare
+  is_running boolean;
+begin
+  select bool_or(not eventing.skip_event(consumer, of_source, of_id)) into is_running
+  from eventing.consumers
+  where service = of_service and exchange is null
+    and not (is_published and exists (select from eventing.queues where consumer = consumers.consumer and not has_broker))
+    and not exists (
+      select from eventing.sagas where consumer = consumers.consumer and subject = of_subject and started_at is not null and ended_at is null)
+    and eventing.matches_patterns(patterns, of_type);
+  return is_published and is_running is not true;
+end $$;
+CREATE FUNCTION eventing.release_named_timers(of_consumer text, held eventing.held_job[]) RETURNS SETOF timestamp with time zone
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+  ids uuid[];
+  successor_due timestamptz;
+begin
+  foreach job in array held loop
+    ids := eventing.find_timer_ids(array[job.key]);
+    update eventing.jobs set claim = null, claimed_until = null
+    where id = (select id from eventing.jobs where id = any (ids) and claim = job.claim and id <> job.id::uuid for update skip locked)
+    returning due into successor_due;
+    if found then
+      return next successor_due;
+      continue;
+    end if;
+
+    -- The timer may have been set again since its id was read.
+    ids := eventing.find_timer_ids(array[job.key]);
+    perform from eventing.jobs where id = any (ids) and claim = job.claim;
+    return next case when not found then timestamptz 'infinity' end;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.release_timers(of_consumer text, held eventing.held_job[]) RETURNS SETOF timestamp with time zone
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+  successor_due timestamptz;
+begin
+  foreach job in array held loop
+    select due into successor_due from eventing.timers
+    where key = job.key and claim = job.claim and id <> job.id::uuid for update skip locked;
+    if found then
+      update eventing.timers set claim = null, claimed_until = null where key = job.key and claim = job.claim;
+      return next successor_due;
+      continue;
+    end if;
+
+    perform from eventing.timers where key = job.key and claim = job.claim;
+    return next case when not found then timestamptz 'infinity' end;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.renew_events(of_consumer text, held eventing.held_job[], lease_ms double precision) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+begin
+  foreach job in array held loop
+    update eventing.jobs set claimed_until = now() + lease_ms * interval '1 ms'
+    where id = (select id from eventing.jobs where id = job.id::uuid and claim = job.claim for update skip locked);
+  end loop;
+end $$;
+CREATE FUNCTION eventing.renew_named_timers(of_consumer text, held eventing.held_job[], lease_ms double precision) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+  ids uuid[];
+begin
+  foreach job in array held loop
+    ids := eventing.find_timer_ids(array[job.key]);
+    update eventing.jobs set claimed_until = now() + lease_ms * interval '1 ms'
+    where id = (select id from eventing.jobs where id = any (ids) and claim = job.claim for update skip locked);
+  end loop;
+end $$;
+CREATE FUNCTION eventing.renew_ordered(of_consumer text, held eventing.held_job[], lease_ms double precision) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+begin
+  perform eventing.lock_subjects(array(select key::uuid from unnest(held)));
+  foreach job in array held loop
+    update eventing.held_subjects set due = now() + lease_ms * interval '1 ms' where id = job.key::uuid and claim = job.claim;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.renew_runs(of_consumer text, held eventing.held_job[], lease_ms double precision) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+begin
+  perform eventing.lock_schedules(of_consumer, array(select key from unnest(held)));
+  foreach job in array held loop
+    update eventing.schedules set claimed_until = now() + lease_ms * interval '1 ms'
+    where consumer = of_consumer and name = job.key and claim = job.claim;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.renew_timers(of_consumer text, held eventing.held_job[], lease_ms double precision) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+begin
+  foreach job in array held loop
+    perform from eventing.timers where key = job.key and claim = job.claim and claimed_until is not null for update skip locked;
+    continue when not found;
+    update eventing.timers set claimed_until = now() + lease_ms * interval '1 ms' where key = job.key and claim = job.claim;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.repair_positions() RETURNS void
+    LANGUAGE plpgsql SECURITY DEFINER
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+declare
+  newest bigint := (select max((marks #>> '{next,newest}')::bigint) from eventing.relays);
+begin
+  if current_setting('transaction_isolation') <> 'serializable'
+    or not exists (select from eventing.relays where (marks #>> '{next,origin}')::timestamptz = pg_postmaster_start_time()) then
+    newest := greatest(newest, (select max(position) from eventing.event_log));
+  end if;
+  if newest > (select last_value - (not is_called)::integer from eventing.event_log_position_seq) then
+    perform pg_advisory_xact_lock(1868000005);
+    perform setval('eventing.event_log_position_seq', newest) from eventing.event_log_position_seq
+    where newest > last_value - (not is_called)::integer;
+  end if;
+end $$;
+CREATE FUNCTION eventing.replace_run(of_id uuid, next_id uuid, due_ms double precision, planned_time text) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  timer record;
+begin
+  select consumer, subject, key, type into timer from eventing.jobs where id = of_id and strpos(envelope, '"repeat":{') > 0 for update;
+  if not found then
+    return;
+  end if;
+  if next_id = of_id then
+    update eventing.jobs set due = to_timestamp(due_ms / 1000), body = eventing.body_of_run(body, of_id, planned_time) where id = of_id;
+    return;
+  end if;
+  update eventing.jobs
+  set id = next_id, event_id = next_id::text, due = to_timestamp(due_ms / 1000), body = eventing.body_of_run(body, next_id, planned_time),
+    envelope = eventing.envelope_under(envelope, claim::text), rounds = 0, error = null, first_failed_at = null, postponed = null, priority = null
+  where id = of_id;
+  insert into eventing.fired_timers (subject, id, consumer, key, type)
+  values (timer.subject, of_id, timer.consumer, timer.key, timer.type) on conflict do nothing;
+end $$;
+CREATE FUNCTION eventing.reserve_start(request eventing.lane_request, of_group text, turn uuid, moment timestamp with time zone) RETURNS void
+    LANGUAGE plpgsql
+    AS $$
+begin
+  if request.reports_starts then
+    perform eventing.store_rate(request.consumer, of_group, 'infinity', turn, moment);
+  else
+    perform eventing.store_rate(request.consumer, of_group, moment + request.spacing_ms * interval '1 ms', null, moment);
+  end if;
+end $$;
+CREATE FUNCTION eventing.set_timer(of_service text, of_key text, of_consumer text, new_id uuid, at_ms double precision, in_ms double precision, offset_ms double precision, new_type text, new_subject text, new_data text, attributes text, new_envelope text, keeps_existing boolean) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+declare
+  timer eventing.timer_requests;
+  planned_time text;
+begin
+  timer.key := of_key;
+  timer.service := of_service;
+  timer.id := new_id;
+  timer.consumer := of_consumer;
+  timer.due := to_timestamp(coalesce(floor(extract(epoch from statement_timestamp()) * 1000) + ceil(in_ms), at_ms) / 1000);
+  timer.type := new_type;
+  timer.subject := new_subject;
+  planned_time := to_char((timer.due + offset_ms * interval '1 millisecond') at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"');
+  if of_consumer is null then
+    timer.data := new_data::jsonb;
+    timer.metadata := attributes::jsonb || jsonb_build_object('time', planned_time);
+  else
+    timer.body := convert_to('{"time":"' || planned_time || '",' || substr(attributes, 2), 'UTF8');
+    timer.envelope := new_envelope;
+  end if;
+
+  if keeps_existing then
+    insert into eventing.timer_requests select timer.* on conflict do nothing;
+    -- Seed scripts turn triggers off. Nothing would then apply the request at the commit, so it is applied now.
+    if not eventing.is_request_trigger_on() then
+      perform eventing.apply_timer_request(timer);
+    end if;
+    return;
+  end if;
+  perform eventing.withdraw_timer_requests(of_service, of_key);
+  if of_consumer is null then
+    perform eventing.write_default_timer(timer, false);
+  else
+    perform eventing.write_named_timer(timer, false);
+  end if;
+end $$;
+CREATE FUNCTION eventing.skip_event(of_consumer text, of_source text, of_id text) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET lock_timeout TO '10ms'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  if of_source is null or exists (select from eventing.inbox where source = of_source and id = of_id and service = of_consumer) then
+    return true;
+  end if;
+  begin
+    insert into eventing.inbox (service, source, id, tries) values (of_consumer, of_source, of_id, 0) on conflict do nothing;
+    if found then
+      insert into eventing.inbox (service, source, id, tries) values (of_consumer, of_source, of_id || ' erased', 0) on conflict do nothing;
+    end if;
+    return true;
+  exception when lock_not_available then
+    return false;
+  end;
+end $$;
+CREATE FUNCTION eventing.sort_jobs(of_consumer text, lanes jsonb) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_bitmapscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  ids uuid[] := array(select jsonb_object_keys(lanes)::uuid);
+  groups text[];
+  priorities smallint[];
+  dues timestamptz[];
+begin
+  with sorted as (
+    update eventing.jobs
+    set priority = (lanes -> id::text ->> 'priority')::smallint, group_key = lanes -> id::text ->> 'group', source = lanes -> id::text ->> 'source'
+    where ctid = any (array(select ctid from eventing.jobs where id = any (ids) and priority is null for update skip locked))
+    returning priority, group_key, due)
+  select array_agg(group_key), array_agg(priority), array_agg(first_due) into groups, priorities, dues
+  from (select group_key, priority, min(due) as first_due from sorted group by group_key, priority order by first_due) lane;
+  if groups is not null then
+    perform eventing.open_lanes(of_consumer, groups, priorities, dues);
+  end if;
+end $$;
+CREATE FUNCTION eventing.store_lane(lane eventing.group_lanes, moment timestamp with time zone) RETURNS void
+    LANGUAGE plpgsql
+    AS $$
+begin
+  update eventing.group_lanes
+  set written_at = moment, due = least(lane.due, moment + interval '1 minute'), waits_for = lane.waits_for,
+    since = lane.since, since_id = lane.since_id, checked_at = lane.checked_at, last_turn_at = lane.last_turn_at,
+    running = lane.running, turns = lane.turns, first_claim_ends = lane.first_claim_ends
+  where consumer = lane.consumer and group_key = lane.group_key and priority = lane.priority and written_at = lane.written_at;
+end $$;
+CREATE FUNCTION eventing.store_rate(of_consumer text, of_group text, new_not_before timestamp with time zone, new_turn uuid, moment timestamp with time zone) RETURNS void
+    LANGUAGE plpgsql
+    AS $$
+begin
+  update eventing.group_rates set written_at = moment, not_before = new_not_before, turn = new_turn
+  where ctid = (select ctid from eventing.group_rates where consumer = of_consumer and group_key = of_group order by written_at desc limit 1);
+  if not found then
+    insert into eventing.group_rates (consumer, group_key, written_at, not_before, turn)
+    values (of_consumer, of_group, moment, new_not_before, new_turn);
+  end if;
+end $$;
+CREATE FUNCTION eventing.take_timer_key(of_service text, of_key text, from_timers boolean, from_jobs boolean) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  was_free boolean;
+  was_deleted boolean := false;
+  named_id uuid;
+begin
+  insert into eventing.timers (key, service, id, due, type, subject, metadata)
+  values (of_key, of_service, '00000000-0000-0000-0000-000000000000', '9999-12-31', '', '', '{}')
+  on conflict (key, service) do update set rounds = 0 where false;
+  was_free := found;
+  if was_free or from_timers then
+    delete from eventing.timers where key = of_key and coalesce(service = of_service, false);
+    was_deleted := not was_free;
+  end if;
+  if from_jobs then
+    named_id := eventing.lock_named_timer(of_service, of_key);
+    delete from eventing.jobs where id = named_id;
+    was_deleted := was_deleted or found;
+  end if;
+  return was_deleted;
+end $$;
+CREATE FUNCTION eventing.take_turn(request eventing.lane_request, lane eventing.group_lanes, moment timestamp with time zone, max_jobs integer, max_bytes bigint, claimed_ids uuid[], claimed_subjects text[], claimed_events bigint[], skipping_lanes integer, OUT row_ids tid[], OUT ids uuid[], OUT reclaimed_ids uuid[], OUT subjects text[], OUT events bigint[], OUT bytes bigint, OUT skipped integer) RETURNS record
+    LANGUAGE plpgsql
+    AS $$
+declare
+  is_check_due boolean := lane.checked_at not between moment - interval '59 s' and moment;
+  -- Once per minute, the search looks back for a job that became due behind the lane's cursor.
+  look_from timestamptz := case when is_check_due then lane.since - interval '2 minutes' else lane.since end;
+  look_from_id uuid := lane.since_id;
+  job record;
+  names text[] := '{}';
+  next_due timestamptz;
+  can_start boolean;
+begin
+  row_ids := '{}';
+  ids := '{}';
+  reclaimed_ids := '{}';
+  subjects := '{}';
+  events := '{}';
+  bytes := 0;
+  skipped := 0;
+  for job in
+    select ctid, id, coalesce(key, id::text) as name, due, subject, source, event_id, hashtextextended(concat(source, ' ', event_id), 0) as event,
+      turn, claimed_until, octet_length(body) as size
+    from eventing.jobs
+    where consumer = lane.consumer and priority = lane.priority and group_key = lane.group_key and (due, id) >= (look_from, look_from_id)
+    order by due, id
+  loop
+    if job.due > moment or cardinality(ids) >= max_jobs or bytes >= max_bytes then
+      next_due := greatest(job.due, moment);
+      exit;
+    end if;
+    if skipped = 0 then
+      lane.since := job.due;
+      lane.since_id := job.id;
+    end if;
+
+    continue when job.id = any (claimed_ids);
+
+    if job.claimed_until >= moment then
+      -- An instance without these options may have claimed the job, or its worker has renewed a claim that had expired.
+      if job.name <> all (lane.running) then
+        lane.running := lane.running || job.name;
+        lane.turns := array_remove(array_remove(lane.turns, job.turn) || job.turn, null);
+        lane.first_claim_ends := least(lane.first_claim_ends, greatest(job.claimed_until, moment + interval '100 ms'));
+      end if;
+      continue;
+    end if;
+
+    can_start := job.subject <> all (request.busy_subjects);
+    if can_start and request.max_per_subject < request.max_jobs then
+      can_start := cardinality(array_positions(claimed_subjects, job.subject)) + cardinality(array_positions(subjects, job.subject))
+        < request.max_per_subject;
+    end if;
+    if can_start and request.has_unique_ids then
+      perform from eventing.jobs where event_id = job.event_id and source is not null
+        and coalesce(consumer = lane.consumer and source = job.source and claimed_until >= moment, false) limit 1;
+      can_start := not found and job.event <> all (claimed_events) and job.event <> all (events);
+    end if;
+    -- A user's transaction can lock a timer for a long time, and that must not hold up the other timers of its lane.
+    if can_start and request.is_timers then
+      perform from eventing.jobs where ctid = job.ctid for update skip locked;
+      can_start := found;
+    end if;
+    if not can_start then
+      skipped := skipped + 1;
+      exit when skipped >= 200;
+      continue;
+    end if;
+
+    row_ids := row_ids || job.ctid;
+    ids := ids || job.id;
+    names := names || job.name;
+    subjects := subjects || job.subject;
+    events := events || job.event;
+    bytes := bytes + job.size;
+    if job.claimed_until is not null then
+      reclaimed_ids := reclaimed_ids || job.id;
+    end if;
+  end loop;
+
+  if ids <> '{}' then
+    lane.running := lane.running || names;
+    lane.turns := lane.turns || ids[1];
+    lane.last_turn_at := moment;
+    lane.first_claim_ends := least(lane.first_claim_ends, moment + request.lease_ms * interval '1 ms');
+  end if;
+  lane.waits_for := case when skipped > 0 then 'subject' end;
+  lane.due := least(next_due, lane.first_claim_ends, case when skipped > 0 then eventing.next_visit(moment, skipping_lanes) end);
+
+  -- An empty lane stays until its check, because a lane that came and went with each job would leave a growing number of dead rows to search.
+  if is_check_due then
+    lane.checked_at := moment;
+    if lane.due is null then
+      select due, id into lane.since, lane.since_id from eventing.jobs
+      where consumer = lane.consumer and priority = lane.priority and group_key = lane.group_key order by due, id limit 1;
+      if not found then
+        delete from eventing.group_lanes
+        where consumer = lane.consumer and group_key = lane.group_key and priority = lane.priority and written_at = lane.written_at;
+        return;
+      end if;
+      lane.due := moment;
+    end if;
+  end if;
+  lane.due := coalesce(lane.due, lane.checked_at + interval '1 minute');
+  perform eventing.store_lane(lane, moment);
+end $$;
+CREATE FUNCTION eventing.waiting_since_events(of_consumer text) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select greatest(due, claimed_until) from eventing.jobs
+    where consumer = of_consumer and key is null and due <= now() and (claimed_until is null or claimed_until < now())
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.waiting_since_named_timers(of_consumer text) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select greatest(due, claimed_until) from eventing.jobs
+    where consumer = of_consumer and key is not null and due <= now() and (claimed_until is null or claimed_until < now())
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.waiting_since_ordered(of_consumer text) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (select due from eventing.held_subjects where consumer = of_consumer and due <= now() order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.waiting_since_runs(of_consumer text) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select greatest(due, claimed_until) from eventing.schedules, coalesce(retry_at, runs[1], next_run) due
+    where consumer = of_consumer and due <= now() and (claimed_until is null or claimed_until < now()) and eventing.is_declared(schedules)
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.waiting_since_timers(of_consumer text) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select greatest(due, claimed_until) from eventing.timers
+    where service = of_consumer and due <= now() and (claimed_until is null or claimed_until < now())
+      and (select eventing.is_handled_live(of_consumer))
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.wake_lanes(request eventing.lane_request, priorities smallint[], moment timestamp with time zone) RETURNS void
+    LANGUAGE plpgsql
+    AS $$
+declare
+  lane eventing.group_lanes;
+begin
+  for lane in
+    select waiting.* from unnest(request.freed_groups || request.returned_groups) woken,
+      eventing.lanes_of_group(request.consumer, woken, priorities) waiting
+    where waiting.due > moment and (waiting.waits_for is not null or (waiting.running <> '{}' and woken = any (request.returned_groups)))
+  loop
+    lane.due := moment;
+    perform eventing.store_lane(lane, moment);
+  end loop;
+end $$;
+CREATE FUNCTION eventing.withdraw_timer_requests(of_service text, of_key text) RETURNS boolean
+    LANGUAGE plpgsql
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  perform eventing.lock_timer_requests(of_service, of_key);
+  delete from eventing.timer_requests where key = of_key and service = of_service;
+  return found;
+end $$;
+CREATE FUNCTION eventing.without_cancelled_jobs(of_consumer text, records json) RETURNS json
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    SET plan_cache_mode TO 'force_generic_plan'
+    AS $$
+begin
+  -- OFFSET 0 makes PostgreSQL look up each job, also without statistics.
+  return (
+    select coalesce(json_agg(job), '[]') from json_array_elements(records) job
+    where not exists (
+      select from eventing.job_results
+      where event_id = job ->> 'id' and source = job ->> 'source' and consumer = of_consumer and state = 'cancelled' offset 0));
+end $$;
+CREATE FUNCTION eventing.write_default_timer(timer eventing.timer_requests, keeps_claimed boolean) RETURNS void
+    LANGUAGE plpgsql
+    AS $$
+begin
+  -- The row itself locks the key.
+  insert into eventing.timers (key, service, id, due, type, subject, data, metadata)
+  values (timer.key, timer.service, timer.id, timer.due, timer.type, timer.subject, timer.data, timer.metadata)
+  on conflict (key, service) do update
+  set id = excluded.id, due = excluded.due, type = excluded.type, subject = excluded.subject, data = excluded.data, rounds = 0, error = null,
+    claim = case when keeps_claimed then timers.claim end,
+    claimed_until = case when keeps_claimed then timers.claimed_until end,
+    metadata = case
+      when keeps_claimed and timers.claim is not null then excluded.metadata || jsonb_build_object('_under', timers.claim::text || ' ' || timers.id::text)
+      else excluded.metadata end;
+  perform eventing.take_timer_key(timer.service, timer.key, false, true);
+end $$;
+CREATE FUNCTION eventing.write_named_timer(timer eventing.timer_requests, keeps_claimed boolean) RETURNS void
+    LANGUAGE plpgsql
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $_$
+declare
+  named_id uuid;
+begin
+  perform eventing.take_timer_key(timer.service, timer.key, true, false);
+
+  -- A repeating timer with the same pattern and zone keeps its present run, which may be due, running or waiting for a retry.
+  if strpos(timer.envelope, '"repeat":{') > 0 then
+    named_id := eventing.lock_named_timer(timer.service, timer.key);
+    update eventing.jobs
+    set consumer = timer.consumer, type = timer.type, subject = timer.subject, priority = null,
+      body = eventing.body_of_run(timer.body, id, substring(convert_from(body, 'UTF8') from '"time":"([^"]*)"')),
+      envelope = left(timer.envelope, -1) || coalesce(substring(envelope from '(,"under":"[^"]*")[}]$'), '') || '}'
+    where id = named_id and (consumer = timer.consumer or claim is null)
+      and envelope::jsonb #> '{envelope,repeat}' = timer.envelope::jsonb #> '{envelope,repeat}';
+    if found then
+      return;
+    end if;
+  end if;
+
+  insert into eventing.jobs (key, service, consumer, id, event_id, due, type, subject, body, envelope)
+  values (timer.key, timer.service, timer.consumer, timer.id, timer.id::text, timer.due, timer.type, timer.subject, timer.body, timer.envelope)
+  on conflict (key, service) where key is not null do update
+  set consumer = excluded.consumer, id = excluded.id, event_id = excluded.event_id, due = excluded.due, type = excluded.type,
+    subject = excluded.subject, body = excluded.body, rounds = 0, error = null, first_failed_at = null, postponed = null, priority = null,
+    envelope = eventing.envelope_under(excluded.envelope, jobs.claim::text || case when keeps_claimed then ' ' || jobs.id::text else '' end);
+end $_$;
+CREATE TABLE eventing.answers (
+    id text NOT NULL,
+    fingerprint text NOT NULL,
+    status integer NOT NULL,
+    headers jsonb NOT NULL,
+    body text NOT NULL,
+    answered_at timestamp with time zone DEFAULT now() NOT NULL
+);
+CREATE TABLE eventing.answers_secret (
+    secret text
+);
+CREATE TABLE eventing.clock (
+    id boolean DEFAULT true NOT NULL,
+    offset_ms bigint NOT NULL,
+    CONSTRAINT clock_id_check CHECK (id)
+);
+CREATE TABLE eventing.consumers (
+    consumer text NOT NULL,
+    service text NOT NULL,
+    namespace text NOT NULL,
+    patterns jsonb NOT NULL,
+    delays jsonb NOT NULL,
+    ordered boolean NOT NULL,
+    exchange text,
+    started_at timestamp with time zone DEFAULT now() NOT NULL,
+    inbox_ms double precision,
+    results_ms double precision
+);
+CREATE TABLE eventing.dead_letters (
+    id bigint NOT NULL,
+    letter_id uuid DEFAULT gen_random_uuid() NOT NULL,
+    service text NOT NULL,
+    body bytea NOT NULL,
+    type text,
+    subject text,
+    event_id text,
+    reason text NOT NULL,
+    error text NOT NULL,
+    stack text NOT NULL,
+    tries integer NOT NULL,
+    first_failed_at timestamp with time zone DEFAULT now() NOT NULL,
+    parked_at timestamp with time zone DEFAULT now() NOT NULL,
+    envelope text
+);
+ALTER TABLE eventing.dead_letters ALTER COLUMN id ADD GENERATED ALWAYS AS IDENTITY (
+    SEQUENCE NAME eventing.dead_letters_id_seq
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1
+);
+CREATE TABLE eventing.deleted_events (
+    service text NOT NULL,
+    until timestamp with time zone NOT NULL
+);
+CREATE TABLE eventing.event_log (
+    "position" bigint NOT NULL,
+    transaction_id xid8 DEFAULT pg_current_xact_id() NOT NULL,
+    service text DEFAULT 'payment'::text NOT NULL,
+    stream text,
+    version integer,
+    id text NOT NULL,
+    type text NOT NULL,
+    schema_version integer NOT NULL,
+    subject text NOT NULL,
+    "time" timestamp with time zone NOT NULL,
+    data jsonb NOT NULL,
+    metadata jsonb NOT NULL,
+    internal boolean DEFAULT false NOT NULL,
+    appended_at timestamp with time zone DEFAULT now() NOT NULL,
+    origin timestamp with time zone DEFAULT pg_postmaster_start_time()
+);
+ALTER TABLE eventing.event_log ALTER COLUMN "position" ADD GENERATED ALWAYS AS IDENTITY (
+    SEQUENCE NAME eventing.event_log_position_seq
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1
+);
+CREATE TABLE eventing.fired_timers (
+    subject text NOT NULL,
+    id uuid NOT NULL,
+    consumer text NOT NULL,
+    key text NOT NULL,
+    type text NOT NULL,
+    fired_at timestamp with time zone DEFAULT now() NOT NULL
+);
+CREATE TABLE eventing.group_rates (
+    consumer text NOT NULL,
+    group_key text NOT NULL,
+    written_at timestamp with time zone NOT NULL,
+    not_before timestamp with time zone NOT NULL,
+    turn uuid
+);
+CREATE TABLE eventing.held_events (
+    subject_id uuid NOT NULL,
+    "position" bigint NOT NULL,
+    event_id text NOT NULL,
+    type text NOT NULL,
+    body bytea NOT NULL,
+    envelope text NOT NULL
+);
+CREATE TABLE eventing.held_subjects (
+    id uuid DEFAULT gen_random_uuid() NOT NULL,
+    consumer text NOT NULL,
+    source text NOT NULL,
+    subject text NOT NULL,
+    head bigint DEFAULT 1 NOT NULL,
+    tail bigint NOT NULL,
+    due timestamp with time zone DEFAULT now() NOT NULL,
+    claim uuid,
+    rounds integer DEFAULT 0 NOT NULL,
+    error text,
+    first_failed_at timestamp with time zone,
+    letter_id uuid,
+    postponed text
+);
+CREATE TABLE eventing.inbox (
+    source text NOT NULL,
+    id text NOT NULL,
+    service text DEFAULT 'payment'::text NOT NULL,
+    handled_at timestamp with time zone DEFAULT now() NOT NULL,
+    event_time timestamp with time zone,
+    tries integer
+);
+CREATE TABLE eventing.instances (
+    id text NOT NULL,
+    service text NOT NULL,
+    namespace text NOT NULL,
+    process text NOT NULL,
+    transport text NOT NULL,
+    consumers jsonb NOT NULL,
+    schedules jsonb DEFAULT '{}'::jsonb NOT NULL,
+    seen_at timestamp with time zone DEFAULT now() NOT NULL,
+    started_at timestamp with time zone DEFAULT now() NOT NULL,
+    ordered jsonb
+);
+CREATE TABLE eventing.job_results (
+    consumer text NOT NULL,
+    source text NOT NULL,
+    event_id text NOT NULL,
+    state text NOT NULL,
+    attempt integer DEFAULT 0 NOT NULL,
+    error text,
+    result text,
+    subject text,
+    extensions jsonb,
+    is_new_cancellation boolean DEFAULT false NOT NULL,
+    ended_at timestamp with time zone DEFAULT now() NOT NULL
+);
+CREATE TABLE eventing.lag_samples (
+    at timestamp with time zone NOT NULL,
+    pending integer NOT NULL,
+    lag_seconds double precision NOT NULL,
+    waiting integer,
+    failed integer DEFAULT 0 NOT NULL,
+    dead_letters integer DEFAULT 0 NOT NULL
+);
+CREATE TABLE eventing.lanes (
+    consumer text NOT NULL,
+    group_key text NOT NULL,
+    priority smallint NOT NULL,
+    due timestamp with time zone NOT NULL
+);
+CREATE TABLE eventing.letter_errors (
+    id uuid NOT NULL,
+    consumer text NOT NULL,
+    subject text,
+    extensions jsonb NOT NULL,
+    error text NOT NULL,
+    redriven_at timestamp with time zone DEFAULT now() NOT NULL
+);
+CREATE TABLE eventing.operations (
+    id uuid NOT NULL,
+    at timestamp with time zone NOT NULL,
+    actor text NOT NULL,
+    action text NOT NULL,
+    letter_id text,
+    event_id text,
+    event_type text
+);
+CREATE TABLE eventing.pauses (
+    consumer text NOT NULL,
+    since timestamp with time zone DEFAULT now() NOT NULL,
+    until timestamp with time zone NOT NULL
+);
+CREATE TABLE eventing.queues (
+    consumer text NOT NULL,
+    id uuid DEFAULT gen_random_uuid() NOT NULL,
+    namespace text NOT NULL,
+    patterns text[] NOT NULL,
+    ordered boolean NOT NULL,
+    has_broker boolean NOT NULL,
+    revision uuid DEFAULT gen_random_uuid() NOT NULL
+);
+CREATE TABLE eventing.rates (
+    consumer text NOT NULL,
+    slots jsonb NOT NULL,
+    used_at timestamp with time zone DEFAULT now() NOT NULL
+);
+CREATE TABLE eventing.rebuilds (
+    projection text NOT NULL,
+    id uuid NOT NULL,
+    status text NOT NULL,
+    requested_by text NOT NULL,
+    requested_at timestamp with time zone DEFAULT now() NOT NULL,
+    started_at timestamp with time zone,
+    finished_at timestamp with time zone,
+    built_to text DEFAULT ''::text NOT NULL,
+    followed pg_snapshot,
+    events_read bigint DEFAULT 0 NOT NULL,
+    events_total bigint DEFAULT 0 NOT NULL,
+    streams bigint DEFAULT 0 NOT NULL,
+    working_ms bigint DEFAULT 0 NOT NULL,
+    error text,
+    origin timestamp with time zone
+);
+CREATE TABLE eventing.refused_events (
+    "position" bigint NOT NULL,
+    service text NOT NULL,
+    subject text NOT NULL
+);
+CREATE TABLE eventing.refused_subjects (
+    service text NOT NULL,
+    subject text NOT NULL,
+    error text NOT NULL,
+    attempts integer NOT NULL,
+    refused_at timestamp with time zone DEFAULT now() NOT NULL,
+    due timestamp with time zone NOT NULL
+);
+CREATE TABLE eventing.relays (
+    service text NOT NULL,
+    last pg_snapshot NOT NULL,
+    next pg_snapshot NOT NULL,
+    "position" bigint NOT NULL,
+    leader text,
+    leader_until timestamp with time zone,
+    marks jsonb
+);
+CREATE TABLE eventing.replays (
+    id uuid DEFAULT gen_random_uuid() NOT NULL,
+    service text NOT NULL,
+    consumer text NOT NULL,
+    types text[] NOT NULL,
+    since timestamp with time zone NOT NULL,
+    "position" bigint NOT NULL,
+    last bigint NOT NULL,
+    inbox_ms double precision,
+    sent bigint DEFAULT 0 NOT NULL,
+    total bigint NOT NULL,
+    oldest timestamp with time zone,
+    deleted_until timestamp with time zone,
+    claim uuid,
+    claimed_until timestamp with time zone,
+    error text,
+    outcome text,
+    actor text NOT NULL,
+    created_at timestamp with time zone DEFAULT now() NOT NULL,
+    finished_at timestamp with time zone
+);
+CREATE TABLE eventing.saga_events (
+    consumer text NOT NULL,
+    subject text NOT NULL,
+    id uuid NOT NULL,
+    "position" bigint NOT NULL,
+    event_id text NOT NULL,
+    type text NOT NULL,
+    body text NOT NULL,
+    is_offered boolean DEFAULT false NOT NULL,
+    stored_at timestamp with time zone DEFAULT now() NOT NULL
+);
+ALTER TABLE eventing.saga_events ALTER COLUMN "position" ADD GENERATED ALWAYS AS IDENTITY (
+    SEQUENCE NAME eventing.saga_events_position_seq
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1
+);
+CREATE TABLE eventing.sagas (
+    consumer text NOT NULL,
+    subject text NOT NULL,
+    step text NOT NULL,
+    since timestamp with time zone NOT NULL,
+    started_at timestamp with time zone,
+    ended_at timestamp with time zone,
+    state jsonb DEFAULT '{}'::jsonb NOT NULL,
+    undo jsonb DEFAULT '[]'::jsonb NOT NULL,
+    reason text,
+    deadline timestamp with time zone,
+    deadline_id text,
+    metadata jsonb DEFAULT '{}'::jsonb NOT NULL,
+    history jsonb DEFAULT '[]'::jsonb NOT NULL,
+    has_events boolean DEFAULT false NOT NULL,
+    ignored integer DEFAULT 0 NOT NULL
+);
+CREATE TABLE eventing.samples (
+    consumer text NOT NULL,
+    at timestamp with time zone NOT NULL,
+    service text NOT NULL,
+    pending integer NOT NULL,
+    lag_seconds double precision NOT NULL,
+    waiting integer,
+    failed integer NOT NULL,
+    dead_letters integer NOT NULL,
+    unrouted integer NOT NULL
+);
+CREATE TABLE eventing.schema_versions (
+    version integer NOT NULL,
+    applied_at timestamp with time zone DEFAULT now() NOT NULL,
+    origin timestamp with time zone DEFAULT pg_postmaster_start_time()
+);
+CREATE TABLE eventing.streams (
+    category text NOT NULL,
+    projection text,
+    view text
+);
+CREATE TABLE eventing.timers (
+    key text NOT NULL,
+    service text DEFAULT 'payment'::text NOT NULL,
+    id uuid NOT NULL,
+    due timestamp with time zone NOT NULL,
+    type text NOT NULL,
+    subject text NOT NULL,
+    data jsonb,
+    metadata jsonb NOT NULL,
+    claimed_until timestamp with time zone,
+    rounds integer DEFAULT 0 NOT NULL,
+    error text,
+    claim uuid
+);
+CREATE TABLE eventing.tries (
+    body_hash text NOT NULL,
+    service text DEFAULT 'payment'::text NOT NULL,
+    tries integer NOT NULL,
+    last_at timestamp with time zone DEFAULT now() NOT NULL
+);
+CREATE SEQUENCE public.attempts
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1;
+CREATE TABLE public.earlier_payments_owner (
+    is_only_row boolean DEFAULT true NOT NULL,
+    provider text NOT NULL,
+    CONSTRAINT earlier_payments_owner_is_only_row_check CHECK (is_only_row)
+);
+CREATE TABLE public.gateway_refusals (
+    request text NOT NULL,
+    status integer NOT NULL,
+    refused_at timestamp with time zone DEFAULT now() NOT NULL
+);
+CREATE TABLE public.gateway_sweeps (
+    key_hash text NOT NULL,
+    turn bigint NOT NULL,
+    since timestamp with time zone NOT NULL,
+    handled text[] DEFAULT '{}'::text[] NOT NULL
+);
+CREATE TABLE public.migrations (
+    id integer NOT NULL,
+    "timestamp" bigint NOT NULL,
+    name character varying NOT NULL
+);
+CREATE SEQUENCE public.migrations_id_seq
+    AS integer
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1;
+ALTER SEQUENCE public.migrations_id_seq OWNED BY public.migrations.id;
+CREATE TABLE public.order_references (
+    order_id uuid NOT NULL,
+    reference text NOT NULL
+);
+CREATE TABLE public.ordermill_origin (
+    url_database text NOT NULL,
+    is_enforced boolean
+);
+CREATE TABLE public.payments (
+    order_id uuid NOT NULL,
+    user_id text NOT NULL,
+    amount numeric NOT NULL,
+    currency text NOT NULL,
+    status text NOT NULL,
+    reason text,
+    policy text,
+    attempts jsonb NOT NULL,
+    refunds jsonb NOT NULL,
+    created_at timestamp(3) with time zone NOT NULL,
+    updated_at timestamp(3) with time zone NOT NULL,
+    version integer NOT NULL,
+    disputes jsonb DEFAULT '[]'::jsonb NOT NULL,
+    waived numeric,
+    withdrawal jsonb,
+    imbalance jsonb,
+    processing_since timestamp with time zone,
+    processing_version integer,
+    undecided_since timestamp with time zone
+);
+CREATE TABLE public.refund_notes (
+    order_id uuid NOT NULL,
+    refund_id text NOT NULL,
+    note text NOT NULL,
+    noted_by text NOT NULL
+);
+CREATE TABLE public.simulated_charges (
+    attempt_id text NOT NULL,
+    order_id uuid NOT NULL,
+    amount numeric NOT NULL,
+    currency text NOT NULL,
+    reference text,
+    code text,
+    booked_at timestamp with time zone DEFAULT now() NOT NULL
+);
+CREATE TABLE public.simulated_checkouts (
+    id text NOT NULL,
+    order_id uuid NOT NULL,
+    amount numeric NOT NULL,
+    currency text NOT NULL,
+    return_url text NOT NULL,
+    expires_at timestamp with time zone NOT NULL,
+    reference text
+);
+CREATE TABLE public.simulated_refunds (
+    refund_id text NOT NULL,
+    reference text NOT NULL,
+    amount numeric NOT NULL,
+    currency text NOT NULL,
+    tries integer NOT NULL,
+    booked_at timestamp with time zone DEFAULT now() NOT NULL
+);
+CREATE TABLE public.unknown_payments (
+    reference text NOT NULL,
+    order_id uuid NOT NULL,
+    amount numeric NOT NULL,
+    remaining numeric NOT NULL,
+    currency text NOT NULL,
+    found_at timestamp with time zone DEFAULT now() NOT NULL
+);
+ALTER TABLE ONLY public.migrations ALTER COLUMN id SET DEFAULT nextval('public.migrations_id_seq'::regclass);
+
+INSERT INTO eventing.answers_secret VALUES
+	('ab7a90bb-be30-4b3e-8234-9a778c555818a8ff2638-d75b-4e60-9efc-d63ea2c4bf18');
+
+INSERT INTO eventing.consumers VALUES
+	('payment', 'payment', 'ordermill', '["order.created", "order.discounted", "order.customer-changed", "order.found-unpaid", "order.cancelled", "order.items-cancelled", "order.return-received", "payment.refunded"]', '[1000, 10000, 60000]', false, NULL, '2027-01-01 06:30:06.586486+00', 2592000000, 0);
+INSERT INTO eventing.dead_letters OVERRIDING SYSTEM VALUE VALUES
+	(1, '7fe53283-c866-4892-a854-01f864b54c11', 'payment', '{"specversion":"1.0","id":"01a2cff1-0047-795f-9363-4c5601042e27","source":"/order","type":"order.created","subject":"01a2cff1-0047-7d4f-b616-0b35137532e1","time":"2027-01-01T06:30:07.687Z","datacontenttype":"application/json","dataschema":"https://ordermill.dev/schemas/order.created/v2","data":{"items":[],"amount":"209.00","userId":"ada","currency":"EUR","discount":"0.00","description":"test","paymentMode":"auto","voucherCode":null},"correlationid":"01a2cff1-0047-716b-b730-38fca9267dd0","sequence":"0000000001","actor":"ada","traceparent":"00-b1030f72f870e2700d6f386c0722856f-96932e3b17f32c53-01"}', 'order.created', '01a2cff1-0047-7d4f-b616-0b35137532e1', '01a2cff1-0047-795f-9363-4c5601042e27', 'rejected', 'DomainError: text with characters that cannot be stored', 'DomainError: text with characters that cannot be stored
+    at translateError (file:///.artifacts/release-PQOvJr/packages/eventing/dist/src/event-sourcing/database-errors.js:28:16)
+    at queryPool (file:///.artifacts/release-PQOvJr/packages/eventing/dist/src/event-sourcing/database.js:165:24)
+    at process.processTicksAndRejections (node:internal/process/task_queues:95:5)
+    at async Database.query (file:///.artifacts/release-PQOvJr/packages/eventing/dist/src/event-sourcing/database.js:77:20)
+    at async Committer.write (file:///.artifacts/release-PQOvJr/packages/eventing/dist/src/event-sourcing/transaction.js:88:13)
+    at async Committer.work (file:///.artifacts/release-PQOvJr/packages/eventing/dist/src/event-sourcing/transaction.js:83:13)
+caused by error: character_not_in_repertoire
+    at /node_modules/pg/lib/client.js:694:17
+    at process.processTicksAndRejections (node:internal/process/task_queues:95:5)
+    at async queryPool (file:///.artifacts/release-PQOvJr/packages/eventing/dist/src/event-sourcing/database.js:160:17)
+    at async Database.query (file:///.artifacts/release-PQOvJr/packages/eventing/dist/src/event-sourcing/database.js:77:20)
+    at async Committer.write (file:///.artifacts/release-PQOvJr/packages/eventing/dist/src/event-sourcing/transaction.js:88:13)
+    at async Committer.work (file:///.artifacts/release-PQOvJr/packages/eventing/dist/src/event-sourcing/transaction.js:83:13)', 1, '2027-01-01 06:30:07.729+00', '2027-01-01 06:30:07.731919+00', '{"envelope":{"exchange":"ordermill.events","routingKey":"order.created","properties":{"persistent":true,"contentType":"application/cloudevents+json","messageId":"01a2cff1-0047-795f-9363-4c5601042e27","type":"order.created","correlationId":"01a2cff1-0047-716b-b730-38fca9267dd0","timestamp":1798785007}}}');
+
+INSERT INTO eventing.event_log OVERRIDING SYSTEM VALUE VALUES
+	(1, '1052', 'payment', 'payment-01a2cff0-fe6e-799a-b52e-df1970f783c5', 1, '01a2cff0-fe9c-7b08-8d08-d9263c8c5dd8', 'payment.requested', 1, '01a2cff0-fe6e-799a-b52e-df1970f783c5', '2027-01-01 06:30:07.258+00', '{"amount": "207.00", "userId": "ada", "currency": "EUR", "expiresAt": null, "paymentMode": "auto"}', '{"actor": "payment", "source": "/payment", "causationid": "01a2cff0-fe71-7a27-a1ce-ca60f7ac41da", "traceparent": "00-e806947fcee011e4f00c89d73689983d-6d41f3fb591a872c-01", "correlationid": "01a2cff0-fe71-7cc6-8b6d-23a946ae5eb0"}', false, '2027-01-01 06:30:07.271798+00', '2027-01-01 06:29:57.424528+00'),
+	(2, '1052', 'payment', 'payment-01a2cff0-fe6e-799a-b52e-df1970f783c5', 2, '01a2cff0-fe9c-7ae3-ad18-fd26241bc15d', 'payment.confirmed', 2, '01a2cff0-fe6e-799a-b52e-df1970f783c5', '2027-01-01 06:30:07.258+00', '{"amount": "207.00", "userId": "ada", "currency": "EUR", "decision": {"seed": null, "policy": "description", "reason": "the description starts with \"test\""}, "attemptId": null, "reference": null}', '{"actor": "payment", "source": "/payment", "causationid": "01a2cff0-fe71-7a27-a1ce-ca60f7ac41da", "traceparent": "00-e806947fcee011e4f00c89d73689983d-6d41f3fb591a872c-01", "correlationid": "01a2cff0-fe71-7cc6-8b6d-23a946ae5eb0"}', false, '2027-01-01 06:30:07.271798+00', '2027-01-01 06:29:57.424528+00'),
+	(3, '1057', 'payment', 'payment-01a2cff0-feb4-7244-834a-eb413f9941e0', 1, '01a2cff0-fed5-7357-ac53-a6c376d57082', 'payment.requested', 1, '01a2cff0-feb4-7244-834a-eb413f9941e0', '2027-01-01 06:30:07.317+00', '{"amount": "207.00", "userId": "ada", "currency": "EUR", "expiresAt": null, "paymentMode": "auto"}', '{"actor": "payment", "source": "/payment", "causationid": "01a2cff0-feb4-7c60-ab3e-66c1513b2b70", "traceparent": "00-29c0f18dd1a98021d1165c39b0ed683e-fb035b225ed44c24-01", "correlationid": "01a2cff0-feb4-7c7d-aee5-c8dde0c4184a"}', false, '2027-01-01 06:30:07.322785+00', '2027-01-01 06:29:57.424528+00'),
+	(4, '1057', 'payment', 'payment-01a2cff0-feb4-7244-834a-eb413f9941e0', 2, '01a2cff0-fed5-79e6-bde8-c6d1b5a0e804', 'payment.confirmed', 2, '01a2cff0-feb4-7244-834a-eb413f9941e0', '2027-01-01 06:30:07.317+00', '{"amount": "207.00", "userId": "ada", "currency": "EUR", "decision": {"seed": null, "policy": "description", "reason": "the description starts with \"test\""}, "attemptId": null, "reference": null}', '{"actor": "payment", "source": "/payment", "causationid": "01a2cff0-feb4-7c60-ab3e-66c1513b2b70", "traceparent": "00-29c0f18dd1a98021d1165c39b0ed683e-fb035b225ed44c24-01", "correlationid": "01a2cff0-feb4-7c7d-aee5-c8dde0c4184a"}', false, '2027-01-01 06:30:07.322785+00', '2027-01-01 06:29:57.424528+00'),
+	(5, '1093', 'payment', 'payment-01a2cff1-0032-70d7-9987-610b8d5a51cf', 1, '01a2cff1-0038-7b8c-a836-2ea455383956', 'payment.requested', 1, '01a2cff1-0032-70d7-9987-610b8d5a51cf', '2027-01-01 06:30:07.672+00', '{"amount": "207.00", "userId": "ada", "currency": "EUR", "expiresAt": null, "paymentMode": "auto"}', '{"actor": "payment", "source": "/payment", "causationid": "01a2cff1-0033-7dcb-9df4-92ed0a51e6b0", "traceparent": "00-b0df17777304c94bffefab6653b669b5-e0826540888364fc-01", "correlationid": "01a2cff1-0033-746b-85db-aa89690f3af3"}', false, '2027-01-01 06:30:07.677366+00', '2027-01-01 06:29:57.424528+00'),
+	(6, '1093', 'payment', 'payment-01a2cff1-0032-70d7-9987-610b8d5a51cf', 2, '01a2cff1-0038-75fc-b9d4-acd5d365c6bc', 'payment.confirmed', 2, '01a2cff1-0032-70d7-9987-610b8d5a51cf', '2027-01-01 06:30:07.672+00', '{"amount": "207.00", "userId": "ada", "currency": "EUR", "decision": {"seed": null, "policy": "description", "reason": "the description starts with \"test\""}, "attemptId": null, "reference": null}', '{"actor": "payment", "source": "/payment", "causationid": "01a2cff1-0033-7dcb-9df4-92ed0a51e6b0", "traceparent": "00-b0df17777304c94bffefab6653b669b5-e0826540888364fc-01", "correlationid": "01a2cff1-0033-746b-85db-aa89690f3af3"}', false, '2027-01-01 06:30:07.677366+00', '2027-01-01 06:29:57.424528+00'),
+	(7, '1098', 'payment', 'payment-01a2cff1-003b-73c3-b846-875d2f3a3a1e', 1, '01a2cff1-0048-7ebc-abe7-f059da88dc15', 'payment.requested', 1, '01a2cff1-003b-73c3-b846-875d2f3a3a1e', '2027-01-01 06:30:07.688+00', '{"amount": "207.00", "userId": "ada", "currency": "EUR", "expiresAt": "2027-01-02T06:30:07.688Z", "paymentMode": "manual"}', '{"actor": "payment", "source": "/payment", "causationid": "01a2cff1-003b-76fa-b970-0678ab100dd6", "traceparent": "00-4feeeb2ea80ab5f1c8d02dd35adff473-2c17d4e7a83bc2ff-01", "correlationid": "01a2cff1-003b-7e1f-b898-fad5afb8e16e"}', false, '2027-01-01 06:30:07.692714+00', '2027-01-01 06:29:57.424528+00');
+
+
+
+
+
+INSERT INTO eventing.inbox VALUES
+	('/order', '01a2cff0-fe71-7a27-a1ce-ca60f7ac41da', 'payment', '2027-01-01 06:30:07.271798+00', '2027-01-01 06:30:07.215+00', 1),
+	('/order', '01a2cff0-feb4-7c60-ab3e-66c1513b2b70', 'payment', '2027-01-01 06:30:07.322785+00', '2027-01-01 06:30:07.284+00', 1),
+	('/order', '01a2cff1-0033-7dcb-9df4-92ed0a51e6b0', 'payment', '2027-01-01 06:30:07.677366+00', '2027-01-01 06:30:07.666+00', 1),
+	('/order', '01a2cff1-003b-76fa-b970-0678ab100dd6', 'payment', '2027-01-01 06:30:07.692714+00', '2027-01-01 06:30:07.675+00', 1);
+INSERT INTO eventing.instances VALUES
+	('00875ace-5478-4645-8556-79a79512411a pid:[4026531836] 11291 99836360-f9da-4b5a-b967-fc1f995c5869', 'payment', 'ordermill', 'f32cde2f-f37e-4eff-8aae-e70646d50bdf', 'own', '{"payment": ["order.created", "order.discounted", "order.customer-changed", "order.found-unpaid", "order.cancelled", "order.items-cancelled", "order.return-received", "payment.refunded"]}', '{"payment": []}', '2027-01-01 06:30:06.775814+00', '2027-01-01 06:30:06.775814+00', '[]');
+
+
+
+
+
+
+
+
+
+
+
+
+
+INSERT INTO eventing.relays VALUES
+	('payment', '1102:1102:', '1102:1102:', 0, '00875ace-5478-4645-8556-79a79512411a pid:[4026531836] 11291 99836360-f9da-4b5a-b967-fc1f995c5869', '2027-01-01 06:30:12.76235+00', '{"last": {"newest": "7", "origin": "2027-01-01T06:29:57.424528Z", "snapshot": "1102:1102:"}, "next": {"newest": "7", "origin": "2027-01-01T06:29:57.424528Z", "snapshot": "1102:1102:"}}');
+
+
+
+INSERT INTO eventing.samples VALUES
+	('payment', '2027-01-01 06:30:00+00', 'payment', 0, 0, 0, 0, 0, 0);
+
+INSERT INTO eventing.schema_versions VALUES
+	(1, '2027-01-01 06:30:06.139757+00', '2027-01-01 06:29:57.424528+00'),
+	(2, '2027-01-01 06:30:06.139757+00', '2027-01-01 06:29:57.424528+00'),
+	(3, '2027-01-01 06:30:06.139757+00', '2027-01-01 06:29:57.424528+00'),
+	(4, '2027-01-01 06:30:06.139757+00', '2027-01-01 06:29:57.424528+00'),
+	(5, '2027-01-01 06:30:06.139757+00', '2027-01-01 06:29:57.424528+00'),
+	(6, '2027-01-01 06:30:06.139757+00', '2027-01-01 06:29:57.424528+00'),
+	(7, '2027-01-01 06:30:06.139757+00', '2027-01-01 06:29:57.424528+00'),
+	(8, '2027-01-01 06:30:06.139757+00', '2027-01-01 06:29:57.424528+00');
+INSERT INTO eventing.streams VALUES
+	('payment', 'payment', 'payments');
+
+INSERT INTO eventing.timers VALUES
+	('expiry-01a2cff1-003b-73c3-b846-875d2f3a3a1e', 'payment', '01a2cff1-0048-7ac4-b44e-23b19aaf2c8e', '2027-01-02 06:30:07.688+00', 'payment.expiry-due', '01a2cff1-003b-73c3-b846-875d2f3a3a1e', NULL, '{"causationid": "01a2cff1-0048-7ebc-abe7-f059da88dc15", "traceparent": "00-4feeeb2ea80ab5f1c8d02dd35adff473-2c17d4e7a83bc2ff-01", "correlationid": "01a2cff1-003b-7e1f-b898-fad5afb8e16e"}', NULL, 0, NULL, NULL);
+
+
+
+
+INSERT INTO public.migrations VALUES
+	(1, 1764000000020, 'ServiceTables1764000000020'),
+	(2, 1764000000021, 'Streams1764000000021'),
+	(3, 1764000000022, 'ResponsesByTime1764000000022'),
+	(4, 1764000000023, 'RebuildOrigin1764000000023'),
+	(5, 1764000200000, 'Payments1764000200000'),
+	(6, 1764000200001, 'SimulatedGateway1764000200001'),
+	(7, 1764000200002, 'CheckoutsAndDisputes1764000200002'),
+	(8, 1764000200003, 'BackOffice1764000200003'),
+	(9, 1764000200004, 'Ledger1764000200004'),
+	(10, 1764000200005, 'Corrections1764000200005'),
+	(11, 1764000200006, 'Withdrawals1764000200006'),
+	(12, 1764000200007, 'EarlierPayments1764000200007'),
+	(13, 1764000200008, 'Imbalances1764000200008'),
+	(14, 1764000200010, 'SlowPayments1764000200010');
+
+INSERT INTO public.ordermill_origin VALUES
+	('postgres', true);
+INSERT INTO public.payments VALUES
+	('01a2cff0-fe6e-799a-b52e-df1970f783c5', 'ada', 207.00, 'EUR', 'confirmed', 'the description starts with "test"', 'description', '[{"id": null, "card": null, "number": 1, "reason": "the description starts with \"test\"", "status": "succeeded", "createdAt": "2027-01-01T06:30:07.258Z"}]', '[]', '2027-01-01 06:30:07.258+00', '2027-01-01 06:30:07.258+00', 2, '[]', NULL, NULL, NULL, NULL, NULL, NULL),
+	('01a2cff0-feb4-7244-834a-eb413f9941e0', 'ada', 207.00, 'EUR', 'confirmed', 'the description starts with "test"', 'description', '[{"id": null, "card": null, "number": 1, "reason": "the description starts with \"test\"", "status": "succeeded", "createdAt": "2027-01-01T06:30:07.317Z"}]', '[]', '2027-01-01 06:30:07.317+00', '2027-01-01 06:30:07.317+00', 2, '[]', NULL, NULL, NULL, NULL, NULL, NULL),
+	('01a2cff1-0032-70d7-9987-610b8d5a51cf', 'ada', 207.00, 'EUR', 'confirmed', 'the description starts with "test"', 'description', '[{"id": null, "card": null, "number": 1, "reason": "the description starts with \"test\"", "status": "succeeded", "createdAt": "2027-01-01T06:30:07.672Z"}]', '[]', '2027-01-01 06:30:07.672+00', '2027-01-01 06:30:07.672+00', 2, '[]', NULL, NULL, NULL, NULL, NULL, NULL),
+	('01a2cff1-003b-73c3-b846-875d2f3a3a1e', 'ada', 207.00, 'EUR', 'pending', NULL, NULL, '[]', '[]', '2027-01-01 06:30:07.688+00', '2027-01-01 06:30:07.688+00', 1, '[]', NULL, NULL, NULL, NULL, NULL, NULL);
+
+
+
+
+
+SELECT pg_catalog.setval('eventing.dead_letters_id_seq', 1, true);
+SELECT pg_catalog.setval('eventing.event_log_position_seq', 21, true);
+SELECT pg_catalog.setval('eventing.saga_events_position_seq', 1, false);
+SELECT pg_catalog.setval('public.attempts', 6, true);
+SELECT pg_catalog.setval('public.migrations_id_seq', 14, true);
+ALTER TABLE ONLY eventing.answers
+    ADD CONSTRAINT answers_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.clock
+    ADD CONSTRAINT clock_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.consumers
+    ADD CONSTRAINT consumers_pkey PRIMARY KEY (consumer);
+ALTER TABLE ONLY eventing.dead_letters
+    ADD CONSTRAINT dead_letters_letter_id_key UNIQUE (letter_id);
+ALTER TABLE ONLY eventing.dead_letters
+    ADD CONSTRAINT dead_letters_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.deleted_events
+    ADD CONSTRAINT deleted_events_pkey PRIMARY KEY (service);
+ALTER TABLE ONLY eventing.event_log
+    ADD CONSTRAINT event_log_pkey PRIMARY KEY ("position");
+ALTER TABLE ONLY eventing.event_log
+    ADD CONSTRAINT event_log_stream_version UNIQUE (stream, version);
+ALTER TABLE ONLY eventing.fired_timers
+    ADD CONSTRAINT fired_timers_pkey PRIMARY KEY (subject, id);
+ALTER TABLE ONLY eventing.group_lanes
+    ADD CONSTRAINT group_lanes_pkey PRIMARY KEY (consumer, group_key, priority, written_at);
+ALTER TABLE ONLY eventing.group_rates
+    ADD CONSTRAINT group_rates_pkey PRIMARY KEY (consumer, group_key, written_at);
+ALTER TABLE ONLY eventing.held_events
+    ADD CONSTRAINT held_events_pkey PRIMARY KEY (subject_id, "position");
+ALTER TABLE ONLY eventing.held_subjects
+    ADD CONSTRAINT held_subjects_key UNIQUE (consumer, source, subject);
+ALTER TABLE ONLY eventing.held_subjects
+    ADD CONSTRAINT held_subjects_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.inbox
+    ADD CONSTRAINT inbox_message PRIMARY KEY (source, id, service);
+ALTER TABLE ONLY eventing.instances
+    ADD CONSTRAINT instances_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.job_results
+    ADD CONSTRAINT job_results_pkey PRIMARY KEY (event_id, source, consumer);
+ALTER TABLE ONLY eventing.jobs
+    ADD CONSTRAINT jobs_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.lag_samples
+    ADD CONSTRAINT lag_samples_pkey PRIMARY KEY (at);
+ALTER TABLE ONLY eventing.lane_cursors
+    ADD CONSTRAINT lane_cursors_pkey PRIMARY KEY (consumer, version);
+ALTER TABLE ONLY eventing.lanes
+    ADD CONSTRAINT lanes_pkey PRIMARY KEY (consumer, group_key, priority);
+ALTER TABLE ONLY eventing.letter_errors
+    ADD CONSTRAINT letter_errors_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.operations
+    ADD CONSTRAINT operations_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.pauses
+    ADD CONSTRAINT pauses_pkey PRIMARY KEY (consumer);
+ALTER TABLE ONLY eventing.queues
+    ADD CONSTRAINT queues_pkey PRIMARY KEY (consumer);
+ALTER TABLE ONLY eventing.rates
+    ADD CONSTRAINT rates_pkey PRIMARY KEY (consumer);
+ALTER TABLE ONLY eventing.rebuilds
+    ADD CONSTRAINT rebuilds_pkey PRIMARY KEY (projection);
+ALTER TABLE ONLY eventing.refused_events
+    ADD CONSTRAINT refused_events_pkey PRIMARY KEY ("position");
+ALTER TABLE ONLY eventing.refused_subjects
+    ADD CONSTRAINT refused_subjects_pkey PRIMARY KEY (service, subject);
+ALTER TABLE ONLY eventing.relays
+    ADD CONSTRAINT relays_pkey PRIMARY KEY (service);
+ALTER TABLE ONLY eventing.replays
+    ADD CONSTRAINT replays_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.saga_events
+    ADD CONSTRAINT saga_events_pkey PRIMARY KEY (consumer, subject, id);
+ALTER TABLE ONLY eventing.sagas
+    ADD CONSTRAINT sagas_pkey PRIMARY KEY (consumer, subject);
+ALTER TABLE ONLY eventing.samples
+    ADD CONSTRAINT samples_pkey PRIMARY KEY (consumer, at);
+ALTER TABLE ONLY eventing.schedules
+    ADD CONSTRAINT schedules_pkey PRIMARY KEY (consumer, name);
+ALTER TABLE ONLY eventing.schema_versions
+    ADD CONSTRAINT schema_versions_pkey PRIMARY KEY (version);
+ALTER TABLE ONLY eventing.streams
+    ADD CONSTRAINT streams_pkey PRIMARY KEY (category);
+ALTER TABLE ONLY eventing.streams
+    ADD CONSTRAINT streams_projection_key UNIQUE (projection);
+ALTER TABLE ONLY eventing.timer_requests
+    ADD CONSTRAINT timer_requests_pkey PRIMARY KEY (key, service);
+ALTER TABLE ONLY eventing.timers
+    ADD CONSTRAINT timers_key PRIMARY KEY (key, service);
+ALTER TABLE ONLY eventing.tries
+    ADD CONSTRAINT tries_body PRIMARY KEY (body_hash, service);
+ALTER TABLE ONLY public.migrations
+    ADD CONSTRAINT "PK_8c82d7f526340ab734260ea46be" PRIMARY KEY (id);
+ALTER TABLE ONLY public.earlier_payments_owner
+    ADD CONSTRAINT earlier_payments_owner_pkey PRIMARY KEY (is_only_row);
+ALTER TABLE ONLY public.gateway_refusals
+    ADD CONSTRAINT gateway_refusals_pkey PRIMARY KEY (request);
+ALTER TABLE ONLY public.gateway_sweeps
+    ADD CONSTRAINT gateway_sweeps_pkey PRIMARY KEY (key_hash);
+ALTER TABLE ONLY public.order_references
+    ADD CONSTRAINT order_references_pkey PRIMARY KEY (order_id);
+ALTER TABLE ONLY public.ordermill_origin
+    ADD CONSTRAINT ordermill_origin_pkey PRIMARY KEY (url_database);
+ALTER TABLE ONLY public.payments
+    ADD CONSTRAINT payments_pkey PRIMARY KEY (order_id);
+ALTER TABLE ONLY public.refund_notes
+    ADD CONSTRAINT refund_notes_pkey PRIMARY KEY (order_id, refund_id);
+ALTER TABLE ONLY public.simulated_charges
+    ADD CONSTRAINT simulated_charges_pkey PRIMARY KEY (attempt_id);
+ALTER TABLE ONLY public.simulated_checkouts
+    ADD CONSTRAINT simulated_checkouts_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY public.simulated_refunds
+    ADD CONSTRAINT simulated_refunds_pkey PRIMARY KEY (refund_id);
+ALTER TABLE ONLY public.unknown_payments
+    ADD CONSTRAINT unknown_payments_pkey PRIMARY KEY (reference);
+CREATE INDEX answers_answered_at ON eventing.answers USING btree (answered_at);
+CREATE INDEX dead_letters_parked_at ON eventing.dead_letters USING btree (parked_at, letter_id);
+CREATE INDEX event_log_appended_at ON eventing.event_log USING brin (appended_at) WITH (autosummarize='on');
+CREATE INDEX event_log_expiring ON eventing.event_log USING btree (appended_at) WHERE (stream IS NULL);
+CREATE INDEX event_log_ledger ON eventing.event_log USING btree ("time", "position") WHERE (type = ANY (ARRAY['payment.confirmed'::text, 'payment.confirmation-withdrawn'::text, 'payment.surplus-received'::text, 'payment.surplus-withdrawn'::text, 'payment.refunded'::text, 'payment.refund-failed'::text, 'payment.disputed'::text, 'payment.dispute-closed'::text]));
+CREATE INDEX event_log_money ON eventing.event_log USING btree ("time") WHERE (type = ANY (ARRAY['payment.confirmed'::text, 'payment.refunded'::text]));
+CREATE INDEX event_log_subject ON eventing.event_log USING btree (subject) WHERE (stream IS NULL);
+CREATE INDEX event_log_transaction ON eventing.event_log USING btree (transaction_id, "position");
+CREATE INDEX fired_timers_fired_at ON eventing.fired_timers USING btree (fired_at);
+CREATE INDEX group_lanes_due ON eventing.group_lanes USING btree (consumer, priority, due) WHERE isfinite(due);
+CREATE INDEX group_rates_not_before ON eventing.group_rates USING btree (not_before);
+CREATE INDEX held_events_event ON eventing.held_events USING btree (event_id);
+CREATE INDEX held_subjects_due ON eventing.held_subjects USING btree (consumer, due);
+CREATE INDEX held_subjects_failed ON eventing.held_subjects USING btree (consumer, letter_id) WHERE (error IS NOT NULL);
+CREATE INDEX inbox_handled_at ON eventing.inbox USING btree (handled_at);
+CREATE INDEX job_results_cancelled ON eventing.job_results USING btree (consumer) WHERE is_new_cancellation;
+CREATE INDEX job_results_ended_at ON eventing.job_results USING btree (ended_at);
+CREATE INDEX jobs_due ON eventing.jobs USING btree (consumer, due, id) WHERE (key IS NULL);
+CREATE INDEX jobs_event ON eventing.jobs USING btree (event_id) WHERE (source IS NOT NULL);
+CREATE UNIQUE INDEX jobs_key ON eventing.jobs USING btree (key, service) WHERE (key IS NOT NULL);
+CREATE INDEX jobs_lane ON eventing.jobs USING btree (consumer, priority, group_key, due, id) WHERE (priority IS NOT NULL);
+CREATE INDEX jobs_timers_due ON eventing.jobs USING btree (consumer, due, id) WHERE (key IS NOT NULL);
+CREATE INDEX jobs_timers_subject ON eventing.jobs USING btree (subject) WHERE (key IS NOT NULL);
+CREATE INDEX jobs_turn ON eventing.jobs USING btree (consumer, group_key) WHERE (turn IS NOT NULL);
+CREATE INDEX lanes_due ON eventing.lanes USING btree (consumer, priority, due) WHERE isfinite(due);
+CREATE INDEX letter_errors_redriven_at ON eventing.letter_errors USING btree (redriven_at);
+CREATE INDEX operations_at ON eventing.operations USING btree (at, id);
+CREATE INDEX operations_event_id ON eventing.operations USING btree (event_id);
+CREATE INDEX refused_events_subject ON eventing.refused_events USING btree (service, subject, "position");
+CREATE INDEX refused_subjects_due ON eventing.refused_subjects USING btree (service, due);
+CREATE INDEX replays_open ON eventing.replays USING btree (service, consumer, created_at, id) WHERE (outcome IS NULL);
+CREATE INDEX saga_events_stored_at ON eventing.saga_events USING btree (stored_at);
+CREATE INDEX sagas_ended_at ON eventing.sagas USING btree (ended_at) WHERE (ended_at IS NOT NULL);
+CREATE INDEX sagas_not_started ON eventing.sagas USING btree (since) WHERE (started_at IS NULL);
+CREATE INDEX sagas_step ON eventing.sagas USING btree (consumer, step, since, subject) WHERE (step <> ''::text);
+CREATE INDEX samples_at ON eventing.samples USING btree (at);
+CREATE INDEX timers_due ON eventing.timers USING btree (service, due);
+CREATE INDEX timers_subject ON eventing.timers USING btree (subject);
+CREATE INDEX payments_needing_attention ON public.payments USING btree (created_at) WHERE ((refunds @> '[{"status": "failed"}]'::jsonb) OR (disputes @> '[{"status": "open"}]'::jsonb));
+CREATE INDEX payments_of_user ON public.payments USING btree (user_id, created_at DESC, order_id DESC);
+CREATE INDEX payments_sent_unpaid ON public.payments USING btree (created_at) WHERE (withdrawal @> '{"case": "open"}'::jsonb);
+CREATE INDEX payments_unbalanced ON public.payments USING btree (created_at) WHERE (imbalance IS NOT NULL);
+CREATE INDEX payments_undecided ON public.payments USING btree (undecided_since) WHERE (undecided_since IS NOT NULL);
+CREATE INDEX payments_with_disputes ON public.payments USING btree (created_at) WHERE (disputes <> '[]'::jsonb);
+CREATE INDEX payments_with_pending_refunds ON public.payments USING btree (created_at) WHERE (refunds @> '[{"status": "pending"}]'::jsonb);
+CREATE INDEX unknown_payments_by_order ON public.unknown_payments USING btree (order_id);
+CREATE TRIGGER check_positions BEFORE INSERT ON eventing.event_log FOR EACH STATEMENT WHEN ((current_setting('eventing.positions'::text, true) IS DISTINCT FROM 'checked'::text)) EXECUTE FUNCTION eventing.check_positions();
+CREATE TRIGGER forward_lane BEFORE INSERT ON eventing.lanes FOR EACH ROW WHEN (((new.priority >= 0) AND (new.due <> '1970-01-01 00:00:00+00'::timestamp with time zone))) EXECUTE FUNCTION eventing.forward_lane();
+CREATE TRIGGER keep_refused BEFORE DELETE ON eventing.event_log FOR EACH ROW EXECUTE FUNCTION eventing.keep_refused();
+CREATE CONSTRAINT TRIGGER on_timer_request AFTER INSERT ON eventing.timer_requests DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN ((new.id <> '00000000-0000-0000-0000-000000000000'::uuid)) EXECUTE FUNCTION eventing.on_timer_request();
+ALTER TABLE ONLY eventing.saga_events
+    ADD CONSTRAINT saga_events_consumer_subject_fkey FOREIGN KEY (consumer, subject) REFERENCES eventing.sagas(consumer, subject) ON DELETE CASCADE;
+GRANT SELECT ON TABLE public.ordermill_origin TO PUBLIC;
+\connect ordermill_voucher
+
+-- Dumped from database version 18.6
+-- Dumped by pg_dump version 18.6
+
+SET statement_timeout = 0;
+SET lock_timeout = 0;
+SET idle_in_transaction_session_timeout = 0;
+SET client_encoding = 'UTF8';
+SET standard_conforming_strings = on;
+SELECT pg_catalog.set_config('search_path', '', false);
+SET check_function_bodies = false;
+SET xmloption = content;
+SET client_min_messages = warning;
+SET row_security = off;
+CREATE SCHEMA eventing;
+CREATE TYPE eventing.claim_request AS (
+	claim uuid,
+	lease_ms double precision,
+	max_jobs integer,
+	max_bytes integer,
+	since timestamp with time zone,
+	since_id text
+);
+CREATE TYPE eventing.claimed_job AS (
+	key text,
+	id text,
+	due timestamp with time zone,
+	rounds integer,
+	state text,
+	first_failed_at timestamp with time zone,
+	was_claimed boolean,
+	body text,
+	envelope text
+);
+CREATE TYPE eventing.held_job AS (
+	key text,
+	id text,
+	claim uuid,
+	error text
+);
+CREATE TYPE eventing.job_change AS (
+	key text,
+	id text,
+	claim uuid,
+	rounds integer,
+	new_rounds integer,
+	error text,
+	clears_error boolean,
+	state text,
+	ends_any_claim boolean,
+	new_claim uuid,
+	lease_ms double precision,
+	delay_ms double precision,
+	is_held boolean,
+	letter_id uuid
+);
+CREATE TYPE eventing.start_report AS (
+	group_key text,
+	turn uuid,
+	ago_ms double precision
+);
+CREATE TYPE eventing.lane_request AS (
+	consumer text,
+	is_timers boolean,
+	claim uuid,
+	lease_ms double precision,
+	max_jobs integer,
+	max_bytes integer,
+	max_per_turn integer,
+	max_per_subject integer,
+	busy_subjects text[],
+	max_running integer,
+	spacing_ms double precision,
+	reports_starts boolean,
+	has_unique_ids boolean,
+	freed_groups text[],
+	returned_groups text[],
+	starts eventing.start_report[]
+);
+CREATE TYPE eventing.reader AS (
+	consumer text,
+	only_types text[],
+	except_types text[],
+	only_redriven_runs boolean
+);
+CREATE FUNCTION eventing.add_event_to_inbox(of_consumer text, of_instance text, of_source text, of_id text, time_ms double precision, of_tries integer, skips_cancelled boolean) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET lock_timeout TO '250ms'
+    AS $$
+declare
+  -- An assignment is cheaper than PERFORM, which starts a query.
+  locked text := pg_advisory_xact_lock_shared(1868000006, hashtext(of_instance));
+begin
+  if skips_cancelled and eventing.is_cancelled(of_consumer, of_source, of_id) then
+    return false;
+  end if;
+  insert into eventing.inbox (service, source, id, event_time, tries)
+  values (of_consumer, of_source, of_id, to_timestamp(time_ms / 1000), of_tries) on conflict do nothing;
+  return found;
+end $$;
+CREATE FUNCTION eventing.add_to_inbox(of_consumer text, of_instance text, records json) RETURNS TABLE(added_source text, added_id text)
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET lock_timeout TO '250ms'
+    SET plan_cache_mode TO 'force_generic_plan'
+    AS $$
+begin
+  perform pg_advisory_xact_lock_shared(1868000006, hashtext(of_instance));
+  return query
+    insert into eventing.inbox (service, source, id, event_time, tries)
+    select of_consumer, source, id, to_timestamp(time / 1000), tries
+    from json_to_recordset(records) as record (source text, id text, time float8, tries integer) order by source, id
+    on conflict do nothing returning source, id;
+end $$;
+
+
+SET default_tablespace = '';
+
+SET default_table_access_method = heap;
+CREATE TABLE eventing.timer_requests (
+    key text NOT NULL,
+    service text NOT NULL,
+    id uuid NOT NULL,
+    consumer text,
+    due timestamp with time zone NOT NULL,
+    type text NOT NULL,
+    subject text NOT NULL,
+    data jsonb,
+    metadata jsonb,
+    body bytea,
+    envelope text
+);
+CREATE FUNCTION eventing.apply_timer_request(timer eventing.timer_requests) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  named_id uuid;
+begin
+  delete from eventing.timer_requests where key = timer.key and service = timer.service and id = timer.id;
+  if not found then
+    return;
+  end if;
+
+  perform eventing.take_timer_key(timer.service, timer.key, false, false);
+  perform from eventing.timers
+  where key = timer.key and coalesce(service = timer.service, false)
+    and isfinite(due) and (claimed_until is null or starts_with(metadata ->> '_under', claim::text));
+  if found then
+    return;
+  end if;
+  named_id := eventing.lock_named_timer(timer.service, timer.key);
+  perform from eventing.jobs
+  where id = named_id and (claimed_until is null or starts_with(envelope::json ->> 'under', claim::text) or strpos(envelope, '"repeat":{') > 0);
+  if found then
+    return;
+  end if;
+
+  if timer.consumer is null then
+    perform eventing.write_default_timer(timer, true);
+  else
+    perform eventing.write_named_timer(timer, true);
+  end if;
+end $$;
+CREATE FUNCTION eventing.body_of_run(body bytea, run_id uuid, planned_time text) RETURNS bytea
+    LANGUAGE sql STABLE
+    AS $$
+  select convert_to(
+    regexp_replace(
+      regexp_replace(convert_from(body, 'UTF8'), '(?<=[{,]"id":")[^"]*', run_id::text),
+      '(?<=[{,]"time":")[^"]*', planned_time),
+    'UTF8')
+$$;
+CREATE FUNCTION eventing.cancel_timer(of_service text, of_key text) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+declare
+  was_requested boolean := eventing.withdraw_timer_requests(of_service, of_key);
+  was_deleted boolean := eventing.take_timer_key(of_service, of_key, true, true);
+begin
+  return was_requested or was_deleted;
+end $$;
+CREATE FUNCTION eventing.check_positions() RETURNS trigger
+    LANGUAGE plpgsql SECURITY DEFINER
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+begin
+  perform eventing.repair_positions();
+  perform set_config('eventing.positions', 'checked', false);
+  return null;
+end $$;
+CREATE FUNCTION eventing.claim_events(reader eventing.reader, request eventing.claim_request) RETURNS SETOF eventing.claimed_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  since_id uuid := request.since_id;
+  job record;
+  claimed_ids uuid[];
+  bytes bigint := 0;
+begin
+  for job in
+    select id, due, rounds, postponed, first_failed_at, claimed_until, body, envelope from eventing.jobs
+    where consumer = reader.consumer and key is null and (due, id) >= (request.since, since_id) and due <= now()
+      and (claimed_until is null or claimed_until < now())
+      and (reader.only_redriven_runs is null or (type = subject and service is null))
+    order by due, id limit request.max_jobs for update skip locked
+  loop
+    return next row(job.id::text, job.id::text, job.due, job.rounds, job.postponed, job.first_failed_at, job.claimed_until is not null,
+      encode(job.body, 'base64'), job.envelope);
+    claimed_ids := claimed_ids || job.id;
+    bytes := bytes + octet_length(job.body);
+    exit when bytes >= request.max_bytes;
+  end loop;
+
+  update eventing.jobs set claim = request.claim, claimed_until = now() + request.lease_ms * interval '1 ms' where id = any (claimed_ids);
+
+  return next eventing.next_due_at((
+    select due from eventing.jobs
+    where consumer = reader.consumer and key is null and due > now() and due < now() + interval '2 s'
+    order by due limit 1));
+end $$;
+CREATE FUNCTION eventing.claim_from_lanes(of_consumer text, of_priorities integer[], woken text[], new_claim uuid, claim_ms double precision, most integer, most_bytes integer, per_turn integer, most_running integer, spacing_ms double precision) RETURNS text
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+declare
+  request eventing.lane_request;
+  result text;
+begin
+  request.consumer := of_consumer;
+  request.is_timers := 10 = any (of_priorities);
+  request.claim := new_claim;
+  request.lease_ms := claim_ms;
+  request.max_jobs := most;
+  request.max_bytes := most_bytes;
+  request.max_per_turn := per_turn;
+  request.max_per_subject := most;
+  request.busy_subjects := '{}';
+  request.max_running := most_running;
+  request.spacing_ms := claim_from_lanes.spacing_ms;
+  request.reports_starts := false;
+  request.has_unique_ids := false;
+  request.freed_groups := '{}';
+  request.returned_groups := woken;
+  request.starts := '{}';
+  result := eventing.claim_lanes(request);
+  insert into eventing.lanes (consumer, group_key, priority, due) values (of_consumer, '', of_priorities[1], 'epoch') on conflict do nothing;
+  return result;
+end $$;
+CREATE FUNCTION eventing.claim_lanes(request eventing.lane_request) RETURNS text
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_bitmapscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  cursors eventing.lane_cursors := eventing.lock_lanes(request.consumer, '{}');
+  moment timestamptz := cursors.locked_at;
+  is_limited boolean := request.max_running is not null or request.spacing_ms is not null;
+  of_priority smallint;
+  lane eventing.group_lanes;
+  obstacle record;
+  taken record;
+  -- The jobs of all turns are claimed by one update at the end, which is much cheaper than one for each.
+  claimed_rows tid[] := '{}';
+  claimed_ids uuid[] := '{}';
+  claimed_turns uuid[] := '{}';
+  reclaimed_ids uuid[] := '{}';
+  claimed_subjects text[] := '{}';
+  claimed_events bigint[] := '{}';
+  turns_by_id jsonb;
+  bytes bigint := 0;
+  idle_visits integer := 0;
+  has_yielded boolean := false;
+  skipping_lanes integer := 0;
+  has_more boolean := false;
+begin
+  perform eventing.record_starts(request, moment);
+  perform eventing.wake_lanes(request, cursors.priorities, moment);
+
+  <<priorities>>
+  foreach of_priority in array cursors.priorities loop
+    continue when (of_priority = 10) <> request.is_timers;
+    loop
+      has_more := cardinality(claimed_ids) >= request.max_jobs or bytes >= request.max_bytes or idle_visits >= 1000;
+      exit priorities when has_more;
+
+      moment := greatest(clock_timestamp(), moment + interval '1 microsecond');
+      select * into lane from eventing.group_lanes
+      where consumer = request.consumer and priority = of_priority and isfinite(due) and due between cursors.reached[of_priority] and moment
+      order by due limit 1;
+      cursors.reached[of_priority] := coalesce(lane.due, moment);
+      exit when not found;
+
+      -- A lane that this claim has visited already is up to date, and lists jobs whose rows are not claimed yet.
+      if lane.written_at <= cursors.locked_at and lane.running <> '{}' then
+        lane := eventing.refresh_lane(lane, moment);
+      end if;
+
+      if is_limited then
+        obstacle := eventing.find_obstacle(request, cursors, lane, moment);
+        if obstacle.until is not null then
+          has_yielded := has_yielded or obstacle.is_rival;
+          idle_visits := idle_visits + 1;
+          lane.due := obstacle.until;
+          lane.waits_for := 'limit';
+          perform eventing.store_lane(lane, moment);
+          continue;
+        end if;
+      end if;
+
+      taken := eventing.take_turn(request, lane, moment,
+        least(request.max_per_turn, request.max_jobs - cardinality(claimed_ids)), request.max_bytes - bytes, claimed_ids, claimed_subjects, claimed_events,
+        skipping_lanes);
+      if taken.skipped > 0 then
+        skipping_lanes := skipping_lanes + 1;
+      end if;
+      if taken.ids = '{}' then
+        idle_visits := idle_visits + 1;
+        continue;
+      end if;
+      claimed_rows := claimed_rows || taken.row_ids;
+      claimed_ids := claimed_ids || taken.ids;
+      claimed_turns := claimed_turns || array_fill(taken.ids[1], array[cardinality(taken.ids)]);
+      reclaimed_ids := reclaimed_ids || taken.reclaimed_ids;
+      claimed_subjects := claimed_subjects || taken.subjects;
+      claimed_events := claimed_events || taken.events;
+      bytes := bytes + taken.bytes;
+      if request.spacing_ms is not null then
+        perform eventing.reserve_start(request, lane.group_key, taken.ids[1], moment);
+      end if;
+    end loop;
+  end loop;
+
+  turns_by_id := jsonb_object(claimed_ids::text[], claimed_turns::text[]);
+  -- A row that was changed or locked meanwhile is not claimed, and its lane finds it again when the claim would have expired.
+  update eventing.jobs
+  set claim = request.claim, claimed_until = moment + request.lease_ms * interval '1 ms', turn = (turns_by_id ->> id::text)::uuid
+  where ctid = any (array(select ctid from eventing.jobs where ctid = any (claimed_rows) for update skip locked));
+
+  update eventing.lane_cursors set reached = cursors.reached where consumer = cursors.consumer and version = cursors.version;
+  return json_build_object('claimed', claimed_ids, 'reclaimed', reclaimed_ids, 'hasYielded', has_yielded, 'hasSkipped', skipping_lanes > 0,
+    'nextMs', case when has_more then 0
+      else ceil(extract(epoch from eventing.first_due_lanes(request.consumer, request.is_timers) - clock_timestamp()) * 1000) end);
+end $$;
+CREATE FUNCTION eventing.claim_named_timers(reader eventing.reader, request eventing.claim_request) RETURNS SETOF eventing.claimed_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  since_id uuid := request.since_id;
+  timer record;
+  claimed_ids uuid[];
+  bytes bigint := 0;
+begin
+  for timer in
+    select key, id, due, rounds, postponed, first_failed_at, claimed_until, body, envelope from eventing.jobs
+    where consumer = reader.consumer and key is not null and (due, id) >= (request.since, since_id) and due <= now()
+      and (claimed_until is null or claimed_until < now())
+    order by due, id limit request.max_jobs for update skip locked
+  loop
+    return next row(timer.key, timer.id::text, timer.due, timer.rounds, timer.postponed, timer.first_failed_at, timer.claimed_until is not null,
+      encode(timer.body, 'base64'), timer.envelope);
+    claimed_ids := claimed_ids || timer.id;
+    bytes := bytes + octet_length(timer.body);
+    exit when bytes >= request.max_bytes;
+  end loop;
+
+  update eventing.jobs set claim = request.claim, claimed_until = now() + request.lease_ms * interval '1 ms' where id = any (claimed_ids);
+
+  return next eventing.next_due_at((
+    select due from eventing.jobs
+    where consumer = reader.consumer and key is not null and due > now() and due < now() + interval '2 s'
+    order by due limit 1));
+end $$;
+CREATE FUNCTION eventing.claim_ordered(reader eventing.reader, request eventing.claim_request) RETURNS SETOF eventing.claimed_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  held record;
+  event record;
+  bytes bigint := 0;
+begin
+  for held in
+    select id, head, due, rounds, postponed, first_failed_at, claim from eventing.held_subjects
+    where consumer = reader.consumer and due between request.since and now()
+    order by due limit request.max_jobs for update skip locked
+  loop
+    update eventing.held_subjects set claim = request.claim, due = now() + request.lease_ms * interval '1 ms' where id = held.id;
+    select body, envelope into event from eventing.held_events where subject_id = held.id and position = held.head;
+    return next row(held.id::text, held.head::text, held.due, held.rounds, held.postponed, held.first_failed_at, held.claim is not null,
+      encode(event.body, 'base64'), event.envelope);
+    bytes := bytes + coalesce(octet_length(event.body), 0);
+    exit when bytes >= request.max_bytes;
+  end loop;
+
+  return next eventing.next_due_at((
+    select due from eventing.held_subjects
+    where consumer = reader.consumer and due > now() and due < now() + interval '2 s'
+    order by due limit 1));
+end $$;
+CREATE FUNCTION eventing.claim_runs(reader eventing.reader, request eventing.claim_request) RETURNS SETOF eventing.claimed_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET jit TO 'off'
+    AS $$
+declare
+  schedule eventing.schedules;
+begin
+  for schedule in
+    select * from eventing.schedules
+    where consumer = reader.consumer and name = any (reader.only_types) and cardinality(runs) > 0 and coalesce(retry_at, runs[1]) <= now()
+      and (claimed_until is null or claimed_until < now())
+    order by coalesce(retry_at, runs[1]), name collate "C" limit request.max_jobs for update skip locked
+  loop
+    update eventing.schedules set claim = request.claim, claimed_until = now() + request.lease_ms * interval '1 ms'
+    where consumer = schedule.consumer and name = schedule.name;
+    return next row(schedule.name, (extract(epoch from schedule.runs[1]) * 1000)::bigint::text, coalesce(schedule.retry_at, schedule.runs[1]),
+      schedule.rounds, schedule.postponed, schedule.first_failed_at, schedule.claimed_until is not null, null::text, null::text);
+  end loop;
+
+  return next eventing.next_due_at((
+    select min(due) from eventing.schedules, coalesce(retry_at, runs[1], next_run) due
+    where consumer = reader.consumer and name = any (reader.only_types) and due > now() and due < now() + interval '2 s'));
+end $$;
+CREATE FUNCTION eventing.claim_timers(reader eventing.reader, request eventing.claim_request) RETURNS SETOF eventing.claimed_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  timer record;
+  bytes bigint := 0;
+begin
+  for timer in
+    select key, id, due, rounds, claimed_until, type, subject, data, metadata from eventing.timers
+    where service = reader.consumer and due between request.since and now() and (claimed_until is null or claimed_until < now())
+      and (reader.only_types is null or type = any (reader.only_types))
+      and (reader.except_types is null or type <> all (reader.except_types))
+    order by due limit request.max_jobs for update skip locked
+  loop
+    update eventing.timers set claim = request.claim, claimed_until = now() + request.lease_ms * interval '1 ms'
+    where key = timer.key and id = timer.id;
+    return next row(timer.key, timer.id::text, timer.due, timer.rounds, timer.metadata ->> '_postponed', null::timestamptz,
+      timer.claimed_until is not null, timer.data::text,
+      json_build_object('type', timer.type, 'subject', timer.subject, 'metadata', timer.metadata - '_postponed' - '_under')::text);
+    bytes := bytes + coalesce(octet_length(timer.data::text), 0);
+    exit when bytes >= request.max_bytes;
+  end loop;
+
+  return next eventing.next_due_at((
+    select due from eventing.timers
+    where service = reader.consumer and due > now() and due < now() + interval '2 s'
+      and (reader.only_types is null or type = any (reader.only_types))
+      and (reader.except_types is null or type <> all (reader.except_types))
+    order by due limit 1));
+end $$;
+CREATE FUNCTION eventing.defer_events(of_consumer text, changes eventing.job_change[]) RETURNS SETOF boolean
+    LANGUAGE sql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+  select eventing.defer_job(change) from unnest(changes) change
+$$;
+CREATE FUNCTION eventing.defer_job(change eventing.job_change) RETURNS boolean
+    LANGUAGE plpgsql
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  update eventing.jobs
+  set rounds = greatest(rounds, change.new_rounds),
+    error = case when not change.clears_error then coalesce(change.error, error) end,
+    postponed = case when rounds <= change.rounds then change.state else postponed end,
+    first_failed_at = coalesce(first_failed_at, case when change.error is not null then now() end)
+  where id = change.id::uuid and (claim = change.claim or rounds < change.new_rounds);
+  if not found then
+    return false;
+  end if;
+
+  update eventing.jobs
+  set claim = change.new_claim,
+    claimed_until = now() + change.lease_ms * interval '1 ms',
+    due = coalesce(now() + change.delay_ms * interval '1 ms', due),
+    turn = case when change.new_claim is not null then turn end
+  where id = change.id::uuid and (claim is null or claim = change.claim or change.ends_any_claim);
+  return found;
+end $$;
+CREATE FUNCTION eventing.defer_named_timers(of_consumer text, changes eventing.job_change[]) RETURNS SETOF boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  change eventing.job_change;
+begin
+  foreach change in array changes loop
+    perform from eventing.jobs where id = change.id::uuid for update skip locked;
+    if found then
+      return next eventing.defer_job(change);
+    else
+      return next false;
+    end if;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.defer_ordered(of_consumer text, changes eventing.job_change[]) RETURNS SETOF boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  change eventing.job_change;
+begin
+  perform eventing.lock_subjects(array(select key::uuid from unnest(changes)));
+  foreach change in array changes loop
+    update eventing.held_subjects
+    set rounds = greatest(rounds, change.new_rounds),
+      error = case when not change.clears_error then coalesce(change.error, error) end,
+      postponed = case when rounds <= change.rounds then change.state else postponed end,
+      first_failed_at = coalesce(first_failed_at, case when change.error is not null then now() end)
+    where id = change.key::uuid and (claim = change.claim or (rounds < change.new_rounds and head = change.id::bigint));
+    if not found then
+      return next false;
+      continue;
+    end if;
+
+    update eventing.held_subjects
+    set claim = change.new_claim,
+      due = case when change.is_held then 'infinity' else coalesce(now() + change.delay_ms * interval '1 ms', now()) end,
+      letter_id = change.letter_id
+    where id = change.key::uuid and (claim is null or claim = change.claim or change.ends_any_claim);
+    return next found;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.defer_runs(of_consumer text, changes eventing.job_change[]) RETURNS SETOF boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET jit TO 'off'
+    AS $$
+declare
+  change eventing.job_change;
+begin
+  perform eventing.lock_schedules(of_consumer, array(select key from unnest(changes)));
+  foreach change in array changes loop
+    update eventing.schedules
+    set rounds = greatest(rounds, change.new_rounds),
+      error = case when not change.clears_error then coalesce(change.error, error) end,
+      postponed = case when rounds <= change.rounds then change.state else postponed end,
+      first_failed_at = coalesce(first_failed_at, case when change.error is not null then now() end)
+    where consumer = of_consumer and name = change.key
+      and (claim = change.claim or (rounds < change.new_rounds and (extract(epoch from runs[1]) * 1000)::bigint = change.id::bigint));
+    if not found then
+      return next false;
+      continue;
+    end if;
+
+    update eventing.schedules
+    set claim = change.new_claim,
+      claimed_until = now() + change.lease_ms * interval '1 ms',
+      retry_at = coalesce(now() + change.delay_ms * interval '1 ms', retry_at)
+    where consumer = of_consumer and name = change.key and (claim is null or claim = change.claim or change.ends_any_claim);
+    return next found;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.defer_timers(of_consumer text, changes eventing.job_change[]) RETURNS SETOF boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  change eventing.job_change;
+  planned timestamptz;
+  new_metadata jsonb;
+  stored_rounds integer;
+begin
+  foreach change in array changes loop
+    select due + coalesce((select offset_ms from eventing.clock), 0) * interval '1 ms', metadata, rounds
+    into planned, new_metadata, stored_rounds from eventing.timers
+    where key = change.key and id = change.id::uuid and (claim = change.claim or rounds < change.new_rounds) for update skip locked;
+    if not found then
+      return next false;
+      continue;
+    end if;
+
+    -- Event-sourced services store no planned time, so it is saved before the column due changes.
+    new_metadata := jsonb_build_object('time', to_char(planned at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"')) || new_metadata;
+    if stored_rounds <= change.rounds then
+      new_metadata := (new_metadata - '_postponed') || jsonb_strip_nulls(jsonb_build_object('_postponed', change.state::jsonb));
+    end if;
+    update eventing.timers
+    set rounds = greatest(rounds, change.new_rounds),
+      error = case when not change.clears_error then coalesce(change.error, error) end,
+      metadata = new_metadata
+    where key = change.key and id = change.id::uuid;
+
+    update eventing.timers
+    set claim = change.new_claim,
+      claimed_until = now() + change.lease_ms * interval '1 ms',
+      due = case when change.is_held then 'infinity' else coalesce(now() + change.delay_ms * interval '1 ms', due) end
+    where key = change.key and id = change.id::uuid and (claim is null or claim = change.claim or change.ends_any_claim);
+    return next found;
+  end loop;
+end $$;
+CREATE TABLE eventing.jobs (
+    id uuid DEFAULT gen_random_uuid() NOT NULL,
+    consumer text NOT NULL,
+    due timestamp with time zone DEFAULT now() NOT NULL,
+    claim uuid,
+    claimed_until timestamp with time zone,
+    rounds integer DEFAULT 0 NOT NULL,
+    error text,
+    first_failed_at timestamp with time zone,
+    postponed text,
+    event_id text NOT NULL,
+    type text NOT NULL,
+    subject text NOT NULL,
+    body bytea NOT NULL,
+    envelope text NOT NULL,
+    service text,
+    key text,
+    priority smallint,
+    group_key text,
+    source text,
+    turn uuid
+);
+CREATE FUNCTION eventing.end_of_rate_limit(job eventing.jobs) RETURNS timestamp with time zone
+    LANGUAGE sql STABLE
+    AS $$
+  select nullif(not_before, 'infinity') from eventing.group_rates
+  where consumer = job.consumer and group_key = job.group_key order by written_at desc limit 1
+$$;
+CREATE FUNCTION eventing.envelope_under(envelope text, note text) RETURNS text
+    LANGUAGE sql IMMUTABLE
+    AS $_$
+  select regexp_replace(envelope, '(,"under":"[^"]*")?[}]$', '') || coalesce(',"under":"' || note || '"', '') || '}'
+$_$;
+CREATE FUNCTION eventing.find_default_timers(of_keys text[], of_ids text[]) RETURNS TABLE(timer_id text, timer_key text, timer_subject text, timer_claim uuid, is_repeating boolean)
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    SET plan_cache_mode TO 'force_generic_plan'
+    AS $$
+begin
+  return query
+    select wanted, key, subject, claim, false
+    from eventing.timers,
+      unnest(array[id::text, case when starts_with(metadata ->> '_under', claim::text) then split_part(metadata ->> '_under', ' ', 2) end]) wanted
+    where key = any (of_keys) and wanted = any (of_ids);
+end $$;
+CREATE FUNCTION eventing.find_named_timers(of_keys text[], of_ids text[]) RETURNS TABLE(timer_id text, timer_key text, timer_subject text, timer_claim uuid, is_repeating boolean)
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    SET plan_cache_mode TO 'force_generic_plan'
+    AS $$
+declare
+  row_ids uuid[] := eventing.find_timer_ids(of_keys);
+begin
+  return query
+    select wanted, key, subject, claim, wanted = id::text and strpos(envelope, '"repeat":{') > 0
+    from eventing.jobs,
+      unnest(array[id::text, case when starts_with(envelope::json ->> 'under', claim::text) then split_part(envelope::json ->> 'under', ' ', 2) end]) wanted
+    where id = any (row_ids) and wanted = any (of_ids);
+end $$;
+CREATE FUNCTION eventing.find_next_start(request eventing.lane_request, of_group text, running_turns uuid[], first_claim_ends timestamp with time zone, moment timestamp with time zone) RETURNS timestamp with time zone
+    LANGUAGE plpgsql
+    AS $$
+declare
+  spacing interval := request.spacing_ms * interval '1 ms';
+  rate eventing.group_rates;
+begin
+  select * into rate from eventing.group_rates where consumer = request.consumer and group_key = of_group order by written_at desc limit 1;
+  if rate.not_before = 'infinity' and rate.turn = any (running_turns) then
+    return first_claim_ends;
+  end if;
+
+  -- The turn has ended without a report, so it may have started just now. A late report corrects this.
+  if rate.not_before = 'infinity' then
+    perform eventing.store_rate(request.consumer, of_group, moment + spacing, rate.turn, moment);
+    return moment + spacing;
+  end if;
+
+  -- A deploy may have relaxed the limit since the row was written.
+  rate.not_before := least(rate.not_before, rate.written_at + spacing);
+  return case when rate.not_before > moment then rate.not_before end;
+end $$;
+CREATE TABLE eventing.group_lanes (
+    consumer text NOT NULL,
+    group_key text NOT NULL,
+    priority smallint NOT NULL,
+    written_at timestamp with time zone NOT NULL,
+    due timestamp with time zone NOT NULL,
+    waits_for text,
+    since timestamp with time zone NOT NULL,
+    since_id uuid DEFAULT '00000000-0000-0000-0000-000000000000'::uuid NOT NULL,
+    checked_at timestamp with time zone DEFAULT now() NOT NULL,
+    last_turn_at timestamp with time zone DEFAULT '-infinity'::timestamp with time zone NOT NULL,
+    running text[] DEFAULT '{}'::text[] NOT NULL,
+    turns uuid[] DEFAULT '{}'::uuid[] NOT NULL,
+    first_claim_ends timestamp with time zone
+);
+CREATE TABLE eventing.lane_cursors (
+    consumer text NOT NULL,
+    version bigint NOT NULL,
+    locked_at timestamp with time zone DEFAULT now() NOT NULL,
+    priorities smallint[] DEFAULT '{}'::smallint[] NOT NULL,
+    reached timestamp with time zone[] DEFAULT array_fill('-infinity'::timestamp with time zone, ARRAY[11], ARRAY[0]) NOT NULL
+);
+CREATE FUNCTION eventing.find_obstacle(request eventing.lane_request, cursors eventing.lane_cursors, lane eventing.group_lanes, moment timestamp with time zone, OUT until timestamp with time zone, OUT is_rival boolean) RETURNS record
+    LANGUAGE plpgsql
+    AS $$
+declare
+  other eventing.group_lanes;
+  turns uuid[] := lane.turns;
+  first_claim_ends timestamptz := lane.first_claim_ends;
+  own_last_turn timestamptz := lane.last_turn_at;
+  rival_last_turn timestamptz := '-infinity';
+  rival eventing.group_lanes;
+  urgent eventing.group_lanes;
+begin
+  is_rival := false;
+  if cardinality(cursors.priorities) > 1 then
+    for other in select * from eventing.lanes_of_group(lane.consumer, lane.group_key, array_remove(cursors.priorities, lane.priority)) loop
+      if other.written_at <= cursors.locked_at and other.running <> '{}' then
+        other := eventing.refresh_lane(other, moment);
+      end if;
+      turns := turns || other.turns;
+      first_claim_ends := least(first_claim_ends, other.first_claim_ends);
+      if (other.priority = 10) = (lane.priority = 10) then
+        own_last_turn := greatest(own_last_turn, other.last_turn_at);
+        if other.priority > lane.priority and (other.due <= moment or other.waits_for = 'limit') then
+          urgent := other;
+        end if;
+      else
+        rival_last_turn := greatest(rival_last_turn, other.last_turn_at);
+        -- A lane that has been due for longer has no worker with a free slot.
+        if other.due between moment - interval '3 s' and moment or (other.due > moment and other.waits_for = 'limit') then
+          rival := other;
+        end if;
+      end if;
+    end loop;
+  end if;
+
+  -- A slow claim may have read that time a while ago, and a lane that is stored with a past time could lie behind the cursor forever.
+  first_claim_ends := greatest(first_claim_ends, moment + interval '100 ms');
+  if request.spacing_ms is not null then
+    until := eventing.find_next_start(request, lane.group_key, turns, first_claim_ends, moment);
+  end if;
+  if until is null and cardinality(turns) >= request.max_running then
+    until := first_claim_ends;
+  end if;
+  if until is not null then
+    return;
+  end if;
+
+  -- The group has room, which goes to its more urgent jobs first. Timers and events take turns for the last of it, and timers begin.
+  if rival.due is not null and (request.spacing_ms is not null or cardinality(turns) = request.max_running - 1) then
+    is_rival := rival_last_turn < own_last_turn or (rival_last_turn = own_last_turn and rival.priority = 10);
+  end if;
+  if is_rival then
+    urgent := rival;
+  end if;
+  if urgent.due > moment then
+    urgent.due := moment;
+    perform eventing.store_lane(urgent, moment);
+  end if;
+  if urgent.due is not null then
+    until := moment + interval '50 ms';
+  end if;
+end $$;
+CREATE FUNCTION eventing.find_timer_ids(of_keys text[]) RETURNS uuid[]
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_sort TO 'off'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    SET plan_cache_mode TO 'force_generic_plan'
+    AS $$
+begin
+  return array(select id from eventing.jobs where key = any (of_keys) order by key);
+end $$;
+CREATE FUNCTION eventing.find_unsorted(of_consumer text, is_timers boolean, since timestamp with time zone, since_id uuid) RETURNS TABLE(job_id uuid, job_due timestamp with time zone, job_body text, job_envelope text)
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_bitmapscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  max_passed constant integer := 10000;
+  max_jobs constant integer := 500;
+  max_bytes constant integer := 4 * 1024 * 1024;
+  job record;
+  jobs integer := 0;
+  bytes bigint := 0;
+begin
+  for job in
+    select * from (
+      select *, row_number() over () = max_passed as is_last from (
+        (select id, due, priority, body, envelope from eventing.jobs
+         where not is_timers and consumer = of_consumer and key is null and (due, id) >= (since, since_id) and due <= now()
+         order by due, id limit max_passed)
+        union all
+        (select id, due, priority, body, envelope from eventing.jobs
+         where is_timers and consumer = of_consumer and key is not null and (due, id) >= (since, since_id) and due <= now()
+         order by due, id limit max_passed)) ahead) numbered
+    where priority is null or is_last
+  loop
+    if job.priority is null then
+      return query values (job.id, job.due, encode(job.body, 'base64'), job.envelope);
+      jobs := jobs + 1;
+      bytes := bytes + octet_length(job.body);
+    end if;
+    if job.is_last or jobs >= max_jobs or bytes >= max_bytes then
+      return query values (job.id, job.due, null::text, null::text);
+      return;
+    end if;
+  end loop;
+  return query values (null::uuid, eventing.first_due_unsorted(of_consumer, is_timers, now() + interval '1 microsecond'), null::text, null::text);
+end $$;
+CREATE FUNCTION eventing.finish_events(of_consumer text, held eventing.held_job[]) RETURNS SETOF eventing.held_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  same_claim record;
+begin
+  for same_claim in select claim, array_agg(id::uuid) as ids from unnest(held) group by claim loop
+    return query
+      delete from eventing.jobs where id = any (same_claim.ids) and claim = same_claim.claim
+      returning id::text, id::text, claim, null::text;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.finish_named_timers(of_consumer text, held eventing.held_job[]) RETURNS SETOF eventing.held_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+  timer record;
+begin
+  foreach job in array held loop
+    delete from eventing.jobs
+    where id = (select id from eventing.jobs where id = job.id::uuid and claim = job.claim for update skip locked)
+    returning subject, id, consumer, key, type into timer;
+    continue when not found;
+
+    insert into eventing.fired_timers (subject, id, consumer, key, type)
+    values (timer.subject, timer.id, timer.consumer, timer.key, timer.type) on conflict do nothing;
+    return next job;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.finish_ordered(of_consumer text, held eventing.held_job[]) RETURNS SETOF eventing.held_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+  finished_position bigint;
+begin
+  perform eventing.lock_subjects(array(select key::uuid from unnest(held)));
+  foreach job in array held loop
+    update eventing.held_subjects
+    set head = head + 1, due = now(), claim = null, rounds = 0, error = null, first_failed_at = null, letter_id = null, postponed = null
+    where id = job.key::uuid and claim = job.claim and head < tail
+    returning head - 1 into finished_position;
+    if not found then
+      delete from eventing.held_subjects where id = job.key::uuid and claim = job.claim returning head into finished_position;
+    end if;
+    continue when not found;
+
+    delete from eventing.held_events where subject_id = job.key::uuid and position = finished_position;
+    return next job;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.finish_runs(of_consumer text, held eventing.held_job[]) RETURNS SETOF eventing.held_job
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+begin
+  perform eventing.lock_schedules(of_consumer, array(select key from unnest(held)));
+  foreach job in array held loop
+    update eventing.schedules
+    set claim = null, claimed_until = null, retry_at = null, runs = runs[2:], rounds = 0, error = null, first_failed_at = null, postponed = null,
+      last_run = runs[1], last_ended_at = now(), last_error = left(job.error, 2000)
+    where consumer = of_consumer and name = job.key and claim = job.claim;
+    if found then
+      return next job;
+    end if;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.fire_default_timer(of_key text, of_id uuid, of_subject text, of_claim uuid, may_be_replaced boolean) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  timer record;
+begin
+  delete from eventing.timers where key = of_key and coalesce(id = of_id, false) returning service, type into timer;
+  if found then
+    insert into eventing.fired_timers (subject, id, consumer, key, type)
+    values (of_subject, of_id, timer.service, of_key, timer.type) on conflict do nothing;
+    return true;
+  end if;
+  if may_be_replaced then
+    -- No later step settles a timer of the default consumer, so its successor is released here.
+    update eventing.timers set claim = null, claimed_until = null where key = of_key and claim = of_claim and claimed_until is not null;
+    if found then
+      return true;
+    end if;
+  end if;
+  return exists (select from eventing.fired_timers where subject = of_subject and id = of_id);
+end $$;
+CREATE FUNCTION eventing.fire_named_timer(of_key text, of_id uuid, of_subject text, of_claim uuid, may_be_replaced boolean, keeps_row boolean) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  timer record;
+  row_ids uuid[];
+begin
+  if keeps_row then
+    select consumer, type into timer from eventing.jobs where id = of_id for update;
+  else
+    delete from eventing.jobs where id = of_id returning consumer, type into timer;
+  end if;
+  if found then
+    insert into eventing.fired_timers (subject, id, consumer, key, type)
+    values (of_subject, of_id, timer.consumer, of_key, timer.type) on conflict do nothing;
+    return true;
+  end if;
+  if may_be_replaced then
+    row_ids := eventing.find_timer_ids(array[of_key]);
+    if exists (select from eventing.jobs where id = any (row_ids) and claim = of_claim and claimed_until is not null) then
+      -- From now on, find_named_timers no longer finds the timer that has fired.
+      update eventing.jobs set envelope = replace(envelope, ' ' || of_id::text, '')
+      where id = any (row_ids) and strpos(envelope, ' ' || of_id::text) > 0;
+      return true;
+    end if;
+  end if;
+  return exists (select from eventing.fired_timers where subject = of_subject and id = of_id);
+end $$;
+CREATE FUNCTION eventing.first_due_events(reader eventing.reader, since timestamp with time zone) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select due from eventing.jobs
+    where consumer = reader.consumer and key is null and due >= since and due < now() + interval '2 s'
+      and (claimed_until is null or claimed_until < now())
+      and (reader.only_redriven_runs is null or (type = subject and service is null))
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.first_due_lanes(of_consumer text, is_timers boolean) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_bitmapscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  cursors eventing.lane_cursors;
+begin
+  select * into cursors from eventing.lane_cursors where consumer = of_consumer order by version desc limit 1;
+  return (
+    select min(lane.due) from unnest(cursors.priorities) wanted, lateral (
+      select due from eventing.group_lanes
+      where consumer = of_consumer and priority = wanted and isfinite(due)
+        and due >= least(cursors.reached[wanted], now()) and due < now() + interval '2 s'
+      order by due limit 1) lane
+    where (wanted = 10) = is_timers);
+end $$;
+CREATE FUNCTION eventing.first_due_named_timers(reader eventing.reader, since timestamp with time zone) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select due from eventing.jobs
+    where consumer = reader.consumer and key is not null and due >= since and due < now() + interval '2 s'
+      and (claimed_until is null or claimed_until < now())
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.first_due_ordered(reader eventing.reader, since timestamp with time zone) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select due from eventing.held_subjects
+    where consumer = reader.consumer and due >= since and due < now() + interval '2 s'
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.first_due_runs(reader eventing.reader, since timestamp with time zone) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select min(due) from eventing.schedules, coalesce(retry_at, runs[1], next_run) due
+    where consumer = reader.consumer and name = any (reader.only_types) and due < now() + interval '2 s'
+      and (claimed_until is null or claimed_until < now()));
+end $$;
+CREATE FUNCTION eventing.first_due_timers(reader eventing.reader, since timestamp with time zone) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select due from eventing.timers
+    where service = reader.consumer and due >= since and due < now() + interval '2 s' and (claimed_until is null or claimed_until < now())
+      and (reader.only_types is null or type = any (reader.only_types))
+      and (reader.except_types is null or type <> all (reader.except_types))
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.first_due_unsorted(of_consumer text, is_timers boolean, since timestamp with time zone) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_bitmapscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  if is_timers then
+    return (
+      select due from eventing.jobs
+      where consumer = of_consumer and key is not null and priority is null and due >= since and due < now() + interval '2 s'
+      order by due limit 1);
+  end if;
+  return (
+    select due from eventing.jobs
+    where consumer = of_consumer and key is null and priority is null and due >= since and due < now() + interval '2 s'
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.forget_failed_job(of_source text, of_id text, of_type text) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    SET plan_cache_mode TO 'force_generic_plan'
+    AS $$
+begin
+  if not (has_table_privilege('eventing.job_results', 'delete') and has_table_privilege('eventing.consumers', 'select')) then
+    return false;
+  end if;
+  delete from eventing.job_results
+  where event_id = of_id and source = of_source and state = 'failed'
+    and (select eventing.matches_patterns(patterns, of_type) from eventing.consumers where consumer = job_results.consumer);
+  return found;
+end $$;
+CREATE FUNCTION eventing.forward_lane() RETURNS trigger
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+begin
+  perform eventing.open_lanes(new.consumer, array[new.group_key], array[new.priority], array[new.due]);
+  return null;
+end $$;
+CREATE FUNCTION eventing.has_attributes(body bytea, attributes jsonb) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+begin
+  begin
+    return convert_from(body, 'UTF8')::jsonb @> attributes;
+  exception when data_exception then
+    return regexp_replace(convert_from(body, 'UTF8'), '(' || repeat(chr(92), 2) || 'u)(0000|[dD][89a-fA-F]..)', chr(92) || '1fffd', 'g')::jsonb
+      @> attributes;
+  end;
+exception when data_exception or statement_too_complex then
+  return false;
+end $$;
+CREATE FUNCTION eventing.has_open_events(of_consumer text, is_paused boolean, max_rounds integer) RETURNS boolean
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return exists (
+    select from eventing.jobs
+    where consumer = of_consumer and key is null and isfinite(due) and (
+      claimed_until > now()
+      or (not is_paused and due <= now())
+      or (not is_paused and error is not null and (max_rounds is null or rounds between 1 and max_rounds))));
+end $$;
+CREATE FUNCTION eventing.has_open_named_timers(of_consumer text, is_paused boolean, max_rounds integer) RETURNS boolean
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return exists (
+    select from eventing.jobs
+    where consumer = of_consumer and key is not null and isfinite(due)
+      and (claimed_until > now() or (not is_paused and (due <= now() or error is not null))));
+end $$;
+CREATE FUNCTION eventing.has_open_ordered(of_consumer text, is_paused boolean, max_rounds integer) RETURNS boolean
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return exists (
+    select from eventing.held_subjects
+    where consumer = of_consumer and isfinite(due)
+      and ((claim is not null and due > now()) or (not is_paused and (due <= now() or error is not null))));
+end $$;
+CREATE FUNCTION eventing.has_open_runs(of_consumer text, is_paused boolean, max_rounds integer) RETURNS boolean
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET jit TO 'off'
+    AS $$
+begin
+  return exists (
+    select from eventing.schedules, coalesce(retry_at, runs[1], next_run) due
+    where consumer = of_consumer and isfinite(due) and eventing.is_declared(schedules)
+      and (claimed_until > now() or (not is_paused and (due <= now() or error is not null))));
+end $$;
+CREATE FUNCTION eventing.has_open_timers(of_consumer text, is_paused boolean, max_rounds integer) RETURNS boolean
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return eventing.is_handled_live(of_consumer) and exists (
+    select from eventing.timers
+    where service = of_consumer and isfinite(due) and (
+      claimed_until > now()
+      or (not is_paused and due <= now())
+      or (not is_paused and error is not null and rounds between 1 and max_rounds)));
+end $$;
+CREATE FUNCTION eventing.is_cancelled(of_consumer text, of_source text, of_id text) RETURNS boolean
+    LANGUAGE plpgsql STABLE
+    SET enable_seqscan TO 'off'
+    AS $$
+declare
+  known_state text;
+begin
+  select state into known_state from eventing.job_results where event_id = of_id and source = of_source and consumer = of_consumer;
+  return known_state is not distinct from 'cancelled';
+end $$;
+CREATE TABLE eventing.schedules (
+    consumer text NOT NULL,
+    name text NOT NULL,
+    service text NOT NULL,
+    pattern text NOT NULL,
+    time_zone text NOT NULL,
+    missed text NOT NULL,
+    declared_at timestamp with time zone DEFAULT now() NOT NULL,
+    next_run timestamp with time zone NOT NULL,
+    runs timestamp with time zone[] DEFAULT '{}'::timestamp with time zone[] NOT NULL,
+    claim uuid,
+    claimed_until timestamp with time zone,
+    retry_at timestamp with time zone,
+    postponed text,
+    rounds integer DEFAULT 0 NOT NULL,
+    error text,
+    first_failed_at timestamp with time zone,
+    last_run timestamp with time zone,
+    last_ended_at timestamp with time zone,
+    last_error text
+);
+CREATE FUNCTION eventing.is_declared(schedule eventing.schedules) RETURNS boolean
+    LANGUAGE sql STABLE
+    AS $$
+  select exists (
+    select from eventing.instances where schedules -> schedule.consumer @> to_jsonb(schedule.name) and seen_at > now() - interval '30 s')
+$$;
+CREATE FUNCTION eventing.is_handled_live(of_consumer text) RETURNS boolean
+    LANGUAGE sql STABLE
+    AS $$
+  select exists (select from eventing.instances where consumers -> of_consumer <> '[]' and seen_at > now() - interval '30 s')
+$$;
+CREATE FUNCTION eventing.is_request_trigger_on() RETURNS boolean
+    LANGUAGE plpgsql STABLE
+    AS $$
+begin
+  return exists (
+    select from pg_trigger
+    where tgrelid = 'eventing.timer_requests'::regclass and tgname = 'on_timer_request'
+      and tgenabled::text in ('A', case current_setting('session_replication_role') when 'replica' then 'R' else 'O' end));
+end $$;
+CREATE FUNCTION eventing.keep_refused() RETURNS trigger
+    LANGUAGE plpgsql SECURITY DEFINER
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+begin
+  if exists (select from eventing.refused_events where position = old.position) then
+    return null;
+  end if;
+  return old;
+end $$;
+CREATE FUNCTION eventing.lanes_of_group(of_consumer text, of_group text, priorities smallint[]) RETURNS SETOF eventing.group_lanes
+    LANGUAGE sql STABLE
+    AS $$
+  select lane.* from unnest(priorities) wanted, lateral (
+    select * from eventing.group_lanes where consumer = of_consumer and group_key = of_group and priority = wanted
+    order by written_at desc limit 1) lane
+$$;
+CREATE FUNCTION eventing.lock_lanes(of_consumer text, new_priorities smallint[]) RETURNS eventing.lane_cursors
+    LANGUAGE plpgsql
+    AS $$
+declare
+  cursors eventing.lane_cursors;
+begin
+  perform pg_advisory_xact_lock(1868000007, hashtext(of_consumer));
+  select * into cursors from eventing.lane_cursors where consumer = of_consumer order by version desc limit 1;
+  if not found then
+    -- Version 0 stays, so that a statement which cannot see these rows yet fails here too.
+    insert into eventing.lane_cursors (consumer, version) values (of_consumer, 0), (of_consumer, 1) on conflict do nothing;
+    select * into cursors from eventing.lane_cursors where consumer = of_consumer and version = 1;
+  end if;
+
+  -- The server's clock was set back, or a failover has brought another clock.
+  if clock_timestamp() < any (cursors.reached) then
+    cursors.reached := array_fill(timestamptz '-infinity', array[11], array[0]);
+  end if;
+  if not cursors.priorities @> new_priorities then
+    cursors.priorities := array(select priority from generate_series(10, 0, -1) priority where priority = any (cursors.priorities || new_priorities));
+  end if;
+  update eventing.lane_cursors
+  set version = version + 1, locked_at = clock_timestamp(), priorities = cursors.priorities, reached = cursors.reached
+  where consumer = of_consumer and version = cursors.version
+  returning * into cursors;
+  return cursors;
+end $$;
+CREATE FUNCTION eventing.lock_named_timer(of_service text, of_key text) RETURNS uuid
+    LANGUAGE plpgsql
+    SET enable_sort TO 'off'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    SET plan_cache_mode TO 'force_generic_plan'
+    AS $$
+begin
+  return (select id from eventing.jobs where key = any (array[of_key]) and coalesce(service = of_service, false) order by key for update);
+end $$;
+CREATE FUNCTION eventing.lock_schedules(of_consumer text, names text[]) RETURNS void
+    LANGUAGE plpgsql
+    SET jit TO 'off'
+    AS $$
+begin
+  perform from eventing.schedules where consumer = of_consumer and name = any (names) order by name for update;
+end $$;
+CREATE FUNCTION eventing.lock_subjects(ids uuid[]) RETURNS void
+    LANGUAGE plpgsql
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  perform from eventing.held_subjects where id = any (ids) order by source, subject for update;
+end $$;
+CREATE FUNCTION eventing.lock_timer_requests(of_service text, of_key text) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  insert into eventing.timer_requests (key, service, id, due, type, subject)
+  values (of_key, of_service, '00000000-0000-0000-0000-000000000000', '9999-12-31', '', '') on conflict do nothing;
+  if found then
+    delete from eventing.timer_requests where key = of_key and service = of_service;
+  end if;
+end $$;
+CREATE FUNCTION eventing.matches_patterns(patterns jsonb, type text) RETURNS boolean
+    LANGUAGE sql IMMUTABLE
+    AS $_$
+  select exists (
+    select from jsonb_array_elements_text(patterns) pattern
+    where '.' || type ~ ('^' || (
+      select string_agg(
+        case word
+          when '#' then '([.][^.]*)*'
+          when '*' then '[.][^.]*'
+          else '[.]' || regexp_replace(word, '[][' || repeat(chr(92), 2) || '^$|?*+(){}]', repeat(chr(92), 3) || '&', 'g') end,
+        '' order by place)
+      from unnest(string_to_array(pattern, '.')) with ordinality words (word, place)) || '$'))
+$_$;
+CREATE FUNCTION eventing.next_due_at(due timestamp with time zone) RETURNS eventing.claimed_job
+    LANGUAGE sql IMMUTABLE
+    AS $$
+  select row(null, null, due, null, null, null, null, null, null)::eventing.claimed_job
+$$;
+CREATE FUNCTION eventing.next_visit(moment timestamp with time zone, skipping_lanes integer) RETURNS timestamp with time zone
+    LANGUAGE sql STABLE
+    AS $$
+  select to_timestamp(ceil(extract(epoch from moment + interval '50 ms' + skipping_lanes * interval '10 ms') * 4) / 4)
+$$;
+CREATE FUNCTION eventing.next_work_events(reader eventing.reader, max_rounds integer) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select min(greatest(due, eventing.end_of_rate_limit(jobs)))
+    from eventing.jobs
+    where consumer = reader.consumer and key is null
+      and (reader.only_redriven_runs is null or (type = subject and service is null))
+      and (due <= now() or error is null or max_rounds is null or rounds between 1 and max_rounds));
+end $$;
+CREATE FUNCTION eventing.next_work_named_timers(reader eventing.reader, max_rounds integer) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select min(greatest(due, eventing.end_of_rate_limit(jobs)))
+    from eventing.jobs where consumer = reader.consumer and key is not null);
+end $$;
+CREATE FUNCTION eventing.next_work_ordered(reader eventing.reader, max_rounds integer) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (select min(case when claim is null then due else now() end) from eventing.held_subjects where consumer = reader.consumer);
+end $$;
+CREATE FUNCTION eventing.next_work_runs(reader eventing.reader, max_rounds integer) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select min(coalesce(retry_at, runs[1], next_run)) from eventing.schedules
+    where consumer = reader.consumer and name = any (reader.only_types));
+end $$;
+CREATE FUNCTION eventing.next_work_timers(reader eventing.reader, max_rounds integer) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select min(due) from eventing.timers
+    where service = reader.consumer and (due <= now() or error is null or rounds between 1 and max_rounds));
+end $$;
+CREATE FUNCTION eventing.on_timer_request() RETURNS trigger
+    LANGUAGE plpgsql SECURITY DEFINER
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+begin
+  perform eventing.apply_timer_request(new);
+  return null;
+end $$;
+CREATE FUNCTION eventing.open_lanes(of_consumer text, groups text[], priorities smallint[], dues timestamp with time zone[]) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_bitmapscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  locked_at timestamptz := (eventing.lock_lanes(of_consumer, priorities)).locked_at;
+  moment timestamptz := locked_at;
+  opened record;
+  lane eventing.group_lanes;
+begin
+  for opened in select * from unnest(groups, priorities, dues) as opened (group_key, priority, first_due) loop
+    moment := moment + interval '1 microsecond';
+    select * into lane from eventing.group_lanes
+    where consumer = of_consumer and group_key = opened.group_key and priority = opened.priority order by written_at desc limit 1;
+    if not found then
+      insert into eventing.group_lanes (consumer, group_key, priority, written_at, due, since)
+      values (of_consumer, opened.group_key, opened.priority, locked_at, moment, opened.first_due);
+    elsif lane.due > moment or lane.since >= opened.first_due then
+      lane.due := least(lane.due, moment);
+      if lane.since >= opened.first_due then
+        lane.since := opened.first_due;
+        lane.since_id := '00000000-0000-0000-0000-000000000000';
+      end if;
+      perform eventing.store_lane(lane, locked_at);
+    end if;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.record_jobs(of_consumer text, new_state text, jobs json) RETURNS text
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET lock_timeout TO '250ms'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    SET plan_cache_mode TO 'force_generic_plan'
+    AS $$
+declare
+  max_steps constant integer := 40;
+  recorded integer;
+begin
+  for step in 1..max_steps loop
+    -- Reading pg_locks is slow, and nobody can have waited long for a young transaction.
+    if clock_timestamp() - now() > current_setting('deadlock_timeout')::interval - interval '500 milliseconds' then
+      perform from pg_catalog.pg_locks
+      where locktype = 'advisory' and classid = 1868000011 and objsubid = 2
+        and objid in (select (hashtext(of_consumer || ' ' || (job ->> 'id')) & 1023)::oid from json_array_elements(jobs) job)
+        and database = (select oid from pg_catalog.pg_database where datname = current_database())
+        and cardinality(pg_blocking_pids(pid)) > 0;
+      if found then
+        raise 'a transaction that cancels the job is waiting for a lock' using errcode = 'lock_not_available';
+      end if;
+    end if;
+    begin
+      insert into eventing.job_results as known (consumer, state, ended_at, source, event_id, attempt, error, result, subject, extensions)
+      select of_consumer, new_state, clock_timestamp(), job.*
+      from json_to_recordset(jobs) as job (source text, id text, attempt integer, error text, result text, subject text, extensions jsonb)
+      order by id, source
+      on conflict (event_id, source, consumer) do update
+      set state = excluded.state, ended_at = excluded.ended_at, attempt = excluded.attempt, error = excluded.error, result = excluded.result,
+        subject = coalesce(excluded.subject, known.subject), extensions = coalesce(excluded.extensions, known.extensions)
+      where known.state not in ('done', 'cancelled');
+      get diagnostics recorded = row_count;
+      exit;
+    exception when lock_not_available then
+      if step = max_steps then
+        raise;
+      end if;
+    end;
+  end loop;
+
+  if recorded = json_array_length(jobs) then
+    return 'recorded';
+  elsif json_array_length(eventing.without_cancelled_jobs(of_consumer, jobs)) < json_array_length(jobs) then
+    return 'cancelled';
+  end if;
+  return 'done';
+end $$;
+CREATE FUNCTION eventing.record_starts(request eventing.lane_request, moment timestamp with time zone) RETURNS void
+    LANGUAGE plpgsql
+    AS $$
+declare
+  report eventing.start_report;
+  reserved_turn uuid;
+begin
+  foreach report in array request.starts loop
+    select turn into reserved_turn from eventing.group_rates
+    where consumer = request.consumer and group_key = report.group_key order by written_at desc limit 1;
+    if reserved_turn = report.turn then
+      perform eventing.store_rate(request.consumer, report.group_key,
+        moment + coalesce(request.spacing_ms - report.ago_ms, 0) * interval '1 ms', null, moment);
+    end if;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.refresh_lane(INOUT lane eventing.group_lanes, moment timestamp with time zone) RETURNS eventing.group_lanes
+    LANGUAGE plpgsql STABLE
+    AS $$
+declare
+  ids uuid[];
+  first_returned timestamptz;
+begin
+  -- A timer that is set again while it runs gets a new id, and keeps its claim.
+  if lane.priority = 10 then
+    ids := eventing.find_timer_ids(lane.running);
+  else
+    ids := lane.running;
+  end if;
+
+  select coalesce(array_agg(coalesce(key, id::text)) filter (where claimed_until >= moment), '{}'),
+    coalesce(array_agg(distinct turn) filter (where claimed_until >= moment and turn is not null), '{}'),
+    min(greatest(claimed_until, moment + interval '100 ms')) filter (where claimed_until >= moment),
+    min(due) filter (where claimed_until is null or claimed_until < moment)
+  into lane.running, lane.turns, lane.first_claim_ends, first_returned
+  from eventing.jobs where id = any (ids) and coalesce(consumer = lane.consumer, false);
+
+  if first_returned <= lane.since then
+    lane.since := first_returned;
+    lane.since_id := '00000000-0000-0000-0000-000000000000';
+  end if;
+end $$;
+CREATE FUNCTION eventing.release_claimed_job(of_id uuid) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.jobs;
+  of_source text;
+  is_skipped boolean;
+begin
+  select * into job from eventing.jobs where id = of_id;
+  if job.key is null then
+    of_source := coalesce(job.source, '/' || job.service, substring(encode(job.body, 'escape') from '"source":"([^"]*)"'));
+  else
+    of_source := '/timers';
+  end if;
+  is_skipped := eventing.skip_event(job.consumer, of_source, job.event_id);
+  if is_skipped and job.claimed_until < now() then
+    return true;
+  end if;
+  if job.key is not null and strpos(job.envelope, '"repeat":{') > 0 then
+    update eventing.jobs set envelope = regexp_replace(envelope, ',"repeat":[{][^}]*[}]', '') where id = job.id;
+  end if;
+  return false;
+end $$;
+CREATE FUNCTION eventing.release_logged_event(of_service text, of_source text, of_id text, of_type text, of_subject text, is_published boolean) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+declare
+  is_running boolean;
+begin
+  select bool_or(not eventing.skip_event(consumer, of_source, of_id)) into is_running
+  from eventing.consumers
+  where service = of_service and exchange is null
+    and not (is_published and exists (select from eventing.queues where consumer = consumers.consumer and not has_broker))
+    and not exists (
+      select from eventing.sagas where consumer = consumers.consumer and subject = of_subject and started_at is not null and ended_at is null)
+    and eventing.matches_patterns(patterns, of_type);
+  return is_published and is_running is not true;
+end $$;
+CREATE FUNCTION eventing.release_named_timers(of_consumer text, held eventing.held_job[]) RETURNS SETOF timestamp with time zone
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+  ids uuid[];
+  successor_due timestamptz;
+begin
+  foreach job in array held loop
+    ids := eventing.find_timer_ids(array[job.key]);
+    update eventing.jobs set claim = null, claimed_until = null
+    where id = (select id from eventing.jobs where id = any (ids) and claim = job.claim and id <> job.id::uuid for update skip locked)
+    returning due into successor_due;
+    if found then
+      return next successor_due;
+      continue;
+    end if;
+
+    -- The timer may have been set again since its id was read.
+    ids := eventing.find_timer_ids(array[job.key]);
+    perform from eventing.jobs where id = any (ids) and claim = job.claim;
+    return next case when not found then timestamptz 'infinity' end;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.release_timers(of_consumer text, held eventing.held_job[]) RETURNS SETOF timestamp with time zone
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+  successor_due timestamptz;
+begin
+  foreach job in array held loop
+    select due into successor_due from eventing.timers
+    where key = job.key and claim = job.claim and id <> job.id::uuid for update skip locked;
+    if found then
+      update eventing.timers set claim = null, claimed_until = null where key = job.key and claim = job.claim;
+      return next successor_due;
+      continue;
+    end if;
+
+    perform from eventing.timers where key = job.key and claim = job.claim;
+    return next case when not found then timestamptz 'infinity' end;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.renew_events(of_consumer text, held eventing.held_job[], lease_ms double precision) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+begin
+  foreach job in array held loop
+    update eventing.jobs set claimed_until = now() + lease_ms * interval '1 ms'
+    where id = (select id from eventing.jobs where id = job.id::uuid and claim = job.claim for update skip locked);
+  end loop;
+end $$;
+CREATE FUNCTION eventing.renew_named_timers(of_consumer text, held eventing.held_job[], lease_ms double precision) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+  ids uuid[];
+begin
+  foreach job in array held loop
+    ids := eventing.find_timer_ids(array[job.key]);
+    update eventing.jobs set claimed_until = now() + lease_ms * interval '1 ms'
+    where id = (select id from eventing.jobs where id = any (ids) and claim = job.claim for update skip locked);
+  end loop;
+end $$;
+CREATE FUNCTION eventing.renew_ordered(of_consumer text, held eventing.held_job[], lease_ms double precision) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+begin
+  perform eventing.lock_subjects(array(select key::uuid from unnest(held)));
+  foreach job in array held loop
+    update eventing.held_subjects set due = now() + lease_ms * interval '1 ms' where id = job.key::uuid and claim = job.claim;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.renew_runs(of_consumer text, held eventing.held_job[], lease_ms double precision) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+begin
+  perform eventing.lock_schedules(of_consumer, array(select key from unnest(held)));
+  foreach job in array held loop
+    update eventing.schedules set claimed_until = now() + lease_ms * interval '1 ms'
+    where consumer = of_consumer and name = job.key and claim = job.claim;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.renew_timers(of_consumer text, held eventing.held_job[], lease_ms double precision) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  job eventing.held_job;
+begin
+  foreach job in array held loop
+    perform from eventing.timers where key = job.key and claim = job.claim and claimed_until is not null for update skip locked;
+    continue when not found;
+    update eventing.timers set claimed_until = now() + lease_ms * interval '1 ms' where key = job.key and claim = job.claim;
+  end loop;
+end $$;
+CREATE FUNCTION eventing.repair_positions() RETURNS void
+    LANGUAGE plpgsql SECURITY DEFINER
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+declare
+  newest bigint := (select max((marks #>> '{next,newest}')::bigint) from eventing.relays);
+begin
+  if current_setting('transaction_isolation') <> 'serializable'
+    or not exists (select from eventing.relays where (marks #>> '{next,origin}')::timestamptz = pg_postmaster_start_time()) then
+    newest := greatest(newest, (select max(position) from eventing.event_log));
+  end if;
+  if newest > (select last_value - (not is_called)::integer from eventing.event_log_position_seq) then
+    perform pg_advisory_xact_lock(1868000005);
+    perform setval('eventing.event_log_position_seq', newest) from eventing.event_log_position_seq
+    where newest > last_value - (not is_called)::integer;
+  end if;
+end $$;
+CREATE FUNCTION eventing.replace_run(of_id uuid, next_id uuid, due_ms double precision, planned_time text) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  timer record;
+begin
+  select consumer, subject, key, type into timer from eventing.jobs where id = of_id and strpos(envelope, '"repeat":{') > 0 for update;
+  if not found then
+    return;
+  end if;
+  if next_id = of_id then
+    update eventing.jobs set due = to_timestamp(due_ms / 1000), body = eventing.body_of_run(body, of_id, planned_time) where id = of_id;
+    return;
+  end if;
+  update eventing.jobs
+  set id = next_id, event_id = next_id::text, due = to_timestamp(due_ms / 1000), body = eventing.body_of_run(body, next_id, planned_time),
+    envelope = eventing.envelope_under(envelope, claim::text), rounds = 0, error = null, first_failed_at = null, postponed = null, priority = null
+  where id = of_id;
+  insert into eventing.fired_timers (subject, id, consumer, key, type)
+  values (timer.subject, of_id, timer.consumer, timer.key, timer.type) on conflict do nothing;
+end $$;
+CREATE FUNCTION eventing.reserve_start(request eventing.lane_request, of_group text, turn uuid, moment timestamp with time zone) RETURNS void
+    LANGUAGE plpgsql
+    AS $$
+begin
+  if request.reports_starts then
+    perform eventing.store_rate(request.consumer, of_group, 'infinity', turn, moment);
+  else
+    perform eventing.store_rate(request.consumer, of_group, moment + request.spacing_ms * interval '1 ms', null, moment);
+  end if;
+end $$;
+CREATE FUNCTION eventing.set_timer(of_service text, of_key text, of_consumer text, new_id uuid, at_ms double precision, in_ms double precision, offset_ms double precision, new_type text, new_subject text, new_data text, attributes text, new_envelope text, keeps_existing boolean) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+declare
+  timer eventing.timer_requests;
+  planned_time text;
+begin
+  timer.key := of_key;
+  timer.service := of_service;
+  timer.id := new_id;
+  timer.consumer := of_consumer;
+  timer.due := to_timestamp(coalesce(floor(extract(epoch from statement_timestamp()) * 1000) + ceil(in_ms), at_ms) / 1000);
+  timer.type := new_type;
+  timer.subject := new_subject;
+  planned_time := to_char((timer.due + offset_ms * interval '1 millisecond') at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"');
+  if of_consumer is null then
+    timer.data := new_data::jsonb;
+    timer.metadata := attributes::jsonb || jsonb_build_object('time', planned_time);
+  else
+    timer.body := convert_to('{"time":"' || planned_time || '",' || substr(attributes, 2), 'UTF8');
+    timer.envelope := new_envelope;
+  end if;
+
+  if keeps_existing then
+    insert into eventing.timer_requests select timer.* on conflict do nothing;
+    -- Seed scripts turn triggers off. Nothing would then apply the request at the commit, so it is applied now.
+    if not eventing.is_request_trigger_on() then
+      perform eventing.apply_timer_request(timer);
+    end if;
+    return;
+  end if;
+  perform eventing.withdraw_timer_requests(of_service, of_key);
+  if of_consumer is null then
+    perform eventing.write_default_timer(timer, false);
+  else
+    perform eventing.write_named_timer(timer, false);
+  end if;
+end $$;
+CREATE FUNCTION eventing.skip_event(of_consumer text, of_source text, of_id text) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET lock_timeout TO '10ms'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  if of_source is null or exists (select from eventing.inbox where source = of_source and id = of_id and service = of_consumer) then
+    return true;
+  end if;
+  begin
+    insert into eventing.inbox (service, source, id, tries) values (of_consumer, of_source, of_id, 0) on conflict do nothing;
+    if found then
+      insert into eventing.inbox (service, source, id, tries) values (of_consumer, of_source, of_id || ' erased', 0) on conflict do nothing;
+    end if;
+    return true;
+  exception when lock_not_available then
+    return false;
+  end;
+end $$;
+CREATE FUNCTION eventing.sort_jobs(of_consumer text, lanes jsonb) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_bitmapscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  ids uuid[] := array(select jsonb_object_keys(lanes)::uuid);
+  groups text[];
+  priorities smallint[];
+  dues timestamptz[];
+begin
+  with sorted as (
+    update eventing.jobs
+    set priority = (lanes -> id::text ->> 'priority')::smallint, group_key = lanes -> id::text ->> 'group', source = lanes -> id::text ->> 'source'
+    where ctid = any (array(select ctid from eventing.jobs where id = any (ids) and priority is null for update skip locked))
+    returning priority, group_key, due)
+  select array_agg(group_key), array_agg(priority), array_agg(first_due) into groups, priorities, dues
+  from (select group_key, priority, min(due) as first_due from sorted group by group_key, priority order by first_due) lane;
+  if groups is not null then
+    perform eventing.open_lanes(of_consumer, groups, priorities, dues);
+  end if;
+end $$;
+CREATE FUNCTION eventing.store_lane(lane eventing.group_lanes, moment timestamp with time zone) RETURNS void
+    LANGUAGE plpgsql
+    AS $$
+begin
+  update eventing.group_lanes
+  set written_at = moment, due = least(lane.due, moment + interval '1 minute'), waits_for = lane.waits_for,
+    since = lane.since, since_id = lane.since_id, checked_at = lane.checked_at, last_turn_at = lane.last_turn_at,
+    running = lane.running, turns = lane.turns, first_claim_ends = lane.first_claim_ends
+  where consumer = lane.consumer and group_key = lane.group_key and priority = lane.priority and written_at = lane.written_at;
+end $$;
+CREATE FUNCTION eventing.store_rate(of_consumer text, of_group text, new_not_before timestamp with time zone, new_turn uuid, moment timestamp with time zone) RETURNS void
+    LANGUAGE plpgsql
+    AS $$
+begin
+  update eventing.group_rates set written_at = moment, not_before = new_not_before, turn = new_turn
+  where ctid = (select ctid from eventing.group_rates where consumer = of_consumer and group_key = of_group order by written_at desc limit 1);
+  if not found then
+    insert into eventing.group_rates (consumer, group_key, written_at, not_before, turn)
+    values (of_consumer, of_group, moment, new_not_before, new_turn);
+  end if;
+end $$;
+CREATE FUNCTION eventing.take_timer_key(of_service text, of_key text, from_timers boolean, from_jobs boolean) RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+declare
+  was_free boolean;
+  was_deleted boolean := false;
+  named_id uuid;
+begin
+  insert into eventing.timers (key, service, id, due, type, subject, metadata)
+  values (of_key, of_service, '00000000-0000-0000-0000-000000000000', '9999-12-31', '', '', '{}')
+  on conflict (key, service) do update set rounds = 0 where false;
+  was_free := found;
+  if was_free or from_timers then
+    delete from eventing.timers where key = of_key and coalesce(service = of_service, false);
+    was_deleted := not was_free;
+  end if;
+  if from_jobs then
+    named_id := eventing.lock_named_timer(of_service, of_key);
+    delete from eventing.jobs where id = named_id;
+    was_deleted := was_deleted or found;
+  end if;
+  return was_deleted;
+end $$;
+CREATE FUNCTION eventing.take_turn(request eventing.lane_request, lane eventing.group_lanes, moment timestamp with time zone, max_jobs integer, max_bytes bigint, claimed_ids uuid[], claimed_subjects text[], claimed_events bigint[], skipping_lanes integer, OUT row_ids tid[], OUT ids uuid[], OUT reclaimed_ids uuid[], OUT subjects text[], OUT events bigint[], OUT bytes bigint, OUT skipped integer) RETURNS record
+    LANGUAGE plpgsql
+    AS $$
+declare
+  is_check_due boolean := lane.checked_at not between moment - interval '59 s' and moment;
+  -- Once per minute, the search looks back for a job that became due behind the lane's cursor.
+  look_from timestamptz := case when is_check_due then lane.since - interval '2 minutes' else lane.since end;
+  look_from_id uuid := lane.since_id;
+  job record;
+  names text[] := '{}';
+  next_due timestamptz;
+  can_start boolean;
+begin
+  row_ids := '{}';
+  ids := '{}';
+  reclaimed_ids := '{}';
+  subjects := '{}';
+  events := '{}';
+  bytes := 0;
+  skipped := 0;
+  for job in
+    select ctid, id, coalesce(key, id::text) as name, due, subject, source, event_id, hashtextextended(concat(source, ' ', event_id), 0) as event,
+      turn, claimed_until, octet_length(body) as size
+    from eventing.jobs
+    where consumer = lane.consumer and priority = lane.priority and group_key = lane.group_key and (due, id) >= (look_from, look_from_id)
+    order by due, id
+  loop
+    if job.due > moment or cardinality(ids) >= max_jobs or bytes >= max_bytes then
+      next_due := greatest(job.due, moment);
+      exit;
+    end if;
+    if skipped = 0 then
+      lane.since := job.due;
+      lane.since_id := job.id;
+    end if;
+
+    continue when job.id = any (claimed_ids);
+
+    if job.claimed_until >= moment then
+      -- An instance without these options may have claimed the job, or its worker has renewed a claim that had expired.
+      if job.name <> all (lane.running) then
+        lane.running := lane.running || job.name;
+        lane.turns := array_remove(array_remove(lane.turns, job.turn) || job.turn, null);
+        lane.first_claim_ends := least(lane.first_claim_ends, greatest(job.claimed_until, moment + interval '100 ms'));
+      end if;
+      continue;
+    end if;
+
+    can_start := job.subject <> all (request.busy_subjects);
+    if can_start and request.max_per_subject < request.max_jobs then
+      can_start := cardinality(array_positions(claimed_subjects, job.subject)) + cardinality(array_positions(subjects, job.subject))
+        < request.max_per_subject;
+    end if;
+    if can_start and request.has_unique_ids then
+      perform from eventing.jobs where event_id = job.event_id and source is not null
+        and coalesce(consumer = lane.consumer and source = job.source and claimed_until >= moment, false) limit 1;
+      can_start := not found and job.event <> all (claimed_events) and job.event <> all (events);
+    end if;
+    -- A user's transaction can lock a timer for a long time, and that must not hold up the other timers of its lane.
+    if can_start and request.is_timers then
+      perform from eventing.jobs where ctid = job.ctid for update skip locked;
+      can_start := found;
+    end if;
+    if not can_start then
+      skipped := skipped + 1;
+      exit when skipped >= 200;
+      continue;
+    end if;
+
+    row_ids := row_ids || job.ctid;
+    ids := ids || job.id;
+    names := names || job.name;
+    subjects := subjects || job.subject;
+    events := events || job.event;
+    bytes := bytes + job.size;
+    if job.claimed_until is not null then
+      reclaimed_ids := reclaimed_ids || job.id;
+    end if;
+  end loop;
+
+  if ids <> '{}' then
+    lane.running := lane.running || names;
+    lane.turns := lane.turns || ids[1];
+    lane.last_turn_at := moment;
+    lane.first_claim_ends := least(lane.first_claim_ends, moment + request.lease_ms * interval '1 ms');
+  end if;
+  lane.waits_for := case when skipped > 0 then 'subject' end;
+  lane.due := least(next_due, lane.first_claim_ends, case when skipped > 0 then eventing.next_visit(moment, skipping_lanes) end);
+
+  -- An empty lane stays until its check, because a lane that came and went with each job would leave a growing number of dead rows to search.
+  if is_check_due then
+    lane.checked_at := moment;
+    if lane.due is null then
+      select due, id into lane.since, lane.since_id from eventing.jobs
+      where consumer = lane.consumer and priority = lane.priority and group_key = lane.group_key order by due, id limit 1;
+      if not found then
+        delete from eventing.group_lanes
+        where consumer = lane.consumer and group_key = lane.group_key and priority = lane.priority and written_at = lane.written_at;
+        return;
+      end if;
+      lane.due := moment;
+    end if;
+  end if;
+  lane.due := coalesce(lane.due, lane.checked_at + interval '1 minute');
+  perform eventing.store_lane(lane, moment);
+end $$;
+CREATE FUNCTION eventing.waiting_since_events(of_consumer text) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select greatest(due, claimed_until) from eventing.jobs
+    where consumer = of_consumer and key is null and due <= now() and (claimed_until is null or claimed_until < now())
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.waiting_since_named_timers(of_consumer text) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select greatest(due, claimed_until) from eventing.jobs
+    where consumer = of_consumer and key is not null and due <= now() and (claimed_until is null or claimed_until < now())
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.waiting_since_ordered(of_consumer text) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (select due from eventing.held_subjects where consumer = of_consumer and due <= now() order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.waiting_since_runs(of_consumer text) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select greatest(due, claimed_until) from eventing.schedules, coalesce(retry_at, runs[1], next_run) due
+    where consumer = of_consumer and due <= now() and (claimed_until is null or claimed_until < now()) and eventing.is_declared(schedules)
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.waiting_since_timers(of_consumer text) RETURNS timestamp with time zone
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET enable_seqscan TO 'off'
+    SET enable_sort TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  return (
+    select greatest(due, claimed_until) from eventing.timers
+    where service = of_consumer and due <= now() and (claimed_until is null or claimed_until < now())
+      and (select eventing.is_handled_live(of_consumer))
+    order by due limit 1);
+end $$;
+CREATE FUNCTION eventing.wake_lanes(request eventing.lane_request, priorities smallint[], moment timestamp with time zone) RETURNS void
+    LANGUAGE plpgsql
+    AS $$
+declare
+  lane eventing.group_lanes;
+begin
+  for lane in
+    select waiting.* from unnest(request.freed_groups || request.returned_groups) woken,
+      eventing.lanes_of_group(request.consumer, woken, priorities) waiting
+    where waiting.due > moment and (waiting.waits_for is not null or (waiting.running <> '{}' and woken = any (request.returned_groups)))
+  loop
+    lane.due := moment;
+    perform eventing.store_lane(lane, moment);
+  end loop;
+end $$;
+CREATE FUNCTION eventing.withdraw_timer_requests(of_service text, of_key text) RETURNS boolean
+    LANGUAGE plpgsql
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+begin
+  perform eventing.lock_timer_requests(of_service, of_key);
+  delete from eventing.timer_requests where key = of_key and service = of_service;
+  return found;
+end $$;
+CREATE FUNCTION eventing.without_cancelled_jobs(of_consumer text, records json) RETURNS json
+    LANGUAGE plpgsql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    SET plan_cache_mode TO 'force_generic_plan'
+    AS $$
+begin
+  -- OFFSET 0 makes PostgreSQL look up each job, also without statistics.
+  return (
+    select coalesce(json_agg(job), '[]') from json_array_elements(records) job
+    where not exists (
+      select from eventing.job_results
+      where event_id = job ->> 'id' and source = job ->> 'source' and consumer = of_consumer and state = 'cancelled' offset 0));
+end $$;
+CREATE FUNCTION eventing.write_default_timer(timer eventing.timer_requests, keeps_claimed boolean) RETURNS void
+    LANGUAGE plpgsql
+    AS $$
+begin
+  -- The row itself locks the key.
+  insert into eventing.timers (key, service, id, due, type, subject, data, metadata)
+  values (timer.key, timer.service, timer.id, timer.due, timer.type, timer.subject, timer.data, timer.metadata)
+  on conflict (key, service) do update
+  set id = excluded.id, due = excluded.due, type = excluded.type, subject = excluded.subject, data = excluded.data, rounds = 0, error = null,
+    claim = case when keeps_claimed then timers.claim end,
+    claimed_until = case when keeps_claimed then timers.claimed_until end,
+    metadata = case
+      when keeps_claimed and timers.claim is not null then excluded.metadata || jsonb_build_object('_under', timers.claim::text || ' ' || timers.id::text)
+      else excluded.metadata end;
+  perform eventing.take_timer_key(timer.service, timer.key, false, true);
+end $$;
+CREATE FUNCTION eventing.write_named_timer(timer eventing.timer_requests, keeps_claimed boolean) RETURNS void
+    LANGUAGE plpgsql
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $_$
+declare
+  named_id uuid;
+begin
+  perform eventing.take_timer_key(timer.service, timer.key, true, false);
+
+  -- A repeating timer with the same pattern and zone keeps its present run, which may be due, running or waiting for a retry.
+  if strpos(timer.envelope, '"repeat":{') > 0 then
+    named_id := eventing.lock_named_timer(timer.service, timer.key);
+    update eventing.jobs
+    set consumer = timer.consumer, type = timer.type, subject = timer.subject, priority = null,
+      body = eventing.body_of_run(timer.body, id, substring(convert_from(body, 'UTF8') from '"time":"([^"]*)"')),
+      envelope = left(timer.envelope, -1) || coalesce(substring(envelope from '(,"under":"[^"]*")[}]$'), '') || '}'
+    where id = named_id and (consumer = timer.consumer or claim is null)
+      and envelope::jsonb #> '{envelope,repeat}' = timer.envelope::jsonb #> '{envelope,repeat}';
+    if found then
+      return;
+    end if;
+  end if;
+
+  insert into eventing.jobs (key, service, consumer, id, event_id, due, type, subject, body, envelope)
+  values (timer.key, timer.service, timer.consumer, timer.id, timer.id::text, timer.due, timer.type, timer.subject, timer.body, timer.envelope)
+  on conflict (key, service) where key is not null do update
+  set consumer = excluded.consumer, id = excluded.id, event_id = excluded.event_id, due = excluded.due, type = excluded.type,
+    subject = excluded.subject, body = excluded.body, rounds = 0, error = null, first_failed_at = null, postponed = null, priority = null,
+    envelope = eventing.envelope_under(excluded.envelope, jobs.claim::text || case when keeps_claimed then ' ' || jobs.id::text else '' end);
+end $_$;
+CREATE TABLE eventing.answers (
+    id text NOT NULL,
+    fingerprint text NOT NULL,
+    status integer NOT NULL,
+    headers jsonb NOT NULL,
+    body text NOT NULL,
+    answered_at timestamp with time zone DEFAULT now() NOT NULL
+);
+CREATE TABLE eventing.answers_secret (
+    secret text
+);
+CREATE TABLE eventing.clock (
+    id boolean DEFAULT true NOT NULL,
+    offset_ms bigint NOT NULL,
+    CONSTRAINT clock_id_check CHECK (id)
+);
+CREATE TABLE eventing.consumers (
+    consumer text NOT NULL,
+    service text NOT NULL,
+    namespace text NOT NULL,
+    patterns jsonb NOT NULL,
+    delays jsonb NOT NULL,
+    ordered boolean NOT NULL,
+    exchange text,
+    started_at timestamp with time zone DEFAULT now() NOT NULL,
+    inbox_ms double precision,
+    results_ms double precision
+);
+CREATE TABLE eventing.dead_letters (
+    id bigint NOT NULL,
+    letter_id uuid DEFAULT gen_random_uuid() NOT NULL,
+    service text NOT NULL,
+    body bytea NOT NULL,
+    type text,
+    subject text,
+    event_id text,
+    reason text NOT NULL,
+    error text NOT NULL,
+    stack text NOT NULL,
+    tries integer NOT NULL,
+    first_failed_at timestamp with time zone DEFAULT now() NOT NULL,
+    parked_at timestamp with time zone DEFAULT now() NOT NULL,
+    envelope text
+);
+ALTER TABLE eventing.dead_letters ALTER COLUMN id ADD GENERATED ALWAYS AS IDENTITY (
+    SEQUENCE NAME eventing.dead_letters_id_seq
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1
+);
+CREATE TABLE eventing.deleted_events (
+    service text NOT NULL,
+    until timestamp with time zone NOT NULL
+);
+CREATE TABLE eventing.event_log (
+    "position" bigint NOT NULL,
+    transaction_id xid8 DEFAULT pg_current_xact_id() NOT NULL,
+    service text DEFAULT 'voucher'::text NOT NULL,
+    stream text,
+    version integer,
+    id text NOT NULL,
+    type text NOT NULL,
+    schema_version integer NOT NULL,
+    subject text NOT NULL,
+    "time" timestamp with time zone NOT NULL,
+    data jsonb NOT NULL,
+    metadata jsonb NOT NULL,
+    internal boolean DEFAULT false NOT NULL,
+    appended_at timestamp with time zone DEFAULT now() NOT NULL,
+    origin timestamp with time zone DEFAULT pg_postmaster_start_time()
+);
+ALTER TABLE eventing.event_log ALTER COLUMN "position" ADD GENERATED ALWAYS AS IDENTITY (
+    SEQUENCE NAME eventing.event_log_position_seq
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1
+);
+CREATE TABLE eventing.fired_timers (
+    subject text NOT NULL,
+    id uuid NOT NULL,
+    consumer text NOT NULL,
+    key text NOT NULL,
+    type text NOT NULL,
+    fired_at timestamp with time zone DEFAULT now() NOT NULL
+);
+CREATE TABLE eventing.group_rates (
+    consumer text NOT NULL,
+    group_key text NOT NULL,
+    written_at timestamp with time zone NOT NULL,
+    not_before timestamp with time zone NOT NULL,
+    turn uuid
+);
+CREATE TABLE eventing.held_events (
+    subject_id uuid NOT NULL,
+    "position" bigint NOT NULL,
+    event_id text NOT NULL,
+    type text NOT NULL,
+    body bytea NOT NULL,
+    envelope text NOT NULL
+);
+CREATE TABLE eventing.held_subjects (
+    id uuid DEFAULT gen_random_uuid() NOT NULL,
+    consumer text NOT NULL,
+    source text NOT NULL,
+    subject text NOT NULL,
+    head bigint DEFAULT 1 NOT NULL,
+    tail bigint NOT NULL,
+    due timestamp with time zone DEFAULT now() NOT NULL,
+    claim uuid,
+    rounds integer DEFAULT 0 NOT NULL,
+    error text,
+    first_failed_at timestamp with time zone,
+    letter_id uuid,
+    postponed text
+);
+CREATE TABLE eventing.inbox (
+    source text NOT NULL,
+    id text NOT NULL,
+    service text DEFAULT 'voucher'::text NOT NULL,
+    handled_at timestamp with time zone DEFAULT now() NOT NULL,
+    event_time timestamp with time zone,
+    tries integer
+);
+CREATE TABLE eventing.instances (
+    id text NOT NULL,
+    service text NOT NULL,
+    namespace text NOT NULL,
+    process text NOT NULL,
+    transport text NOT NULL,
+    consumers jsonb NOT NULL,
+    schedules jsonb DEFAULT '{}'::jsonb NOT NULL,
+    seen_at timestamp with time zone DEFAULT now() NOT NULL,
+    started_at timestamp with time zone DEFAULT now() NOT NULL,
+    ordered jsonb
+);
+CREATE TABLE eventing.job_results (
+    consumer text NOT NULL,
+    source text NOT NULL,
+    event_id text NOT NULL,
+    state text NOT NULL,
+    attempt integer DEFAULT 0 NOT NULL,
+    error text,
+    result text,
+    subject text,
+    extensions jsonb,
+    is_new_cancellation boolean DEFAULT false NOT NULL,
+    ended_at timestamp with time zone DEFAULT now() NOT NULL
+);
+CREATE TABLE eventing.lag_samples (
+    at timestamp with time zone NOT NULL,
+    pending integer NOT NULL,
+    lag_seconds double precision NOT NULL,
+    waiting integer,
+    failed integer DEFAULT 0 NOT NULL,
+    dead_letters integer DEFAULT 0 NOT NULL
+);
+CREATE TABLE eventing.lanes (
+    consumer text NOT NULL,
+    group_key text NOT NULL,
+    priority smallint NOT NULL,
+    due timestamp with time zone NOT NULL
+);
+CREATE TABLE eventing.letter_errors (
+    id uuid NOT NULL,
+    consumer text NOT NULL,
+    subject text,
+    extensions jsonb NOT NULL,
+    error text NOT NULL,
+    redriven_at timestamp with time zone DEFAULT now() NOT NULL
+);
+CREATE TABLE eventing.operations (
+    id uuid NOT NULL,
+    at timestamp with time zone NOT NULL,
+    actor text NOT NULL,
+    action text NOT NULL,
+    letter_id text,
+    event_id text,
+    event_type text
+);
+CREATE TABLE eventing.pauses (
+    consumer text NOT NULL,
+    since timestamp with time zone DEFAULT now() NOT NULL,
+    until timestamp with time zone NOT NULL
+);
+CREATE TABLE eventing.queues (
+    consumer text NOT NULL,
+    id uuid DEFAULT gen_random_uuid() NOT NULL,
+    namespace text NOT NULL,
+    patterns text[] NOT NULL,
+    ordered boolean NOT NULL,
+    has_broker boolean NOT NULL,
+    revision uuid DEFAULT gen_random_uuid() NOT NULL
+);
+CREATE TABLE eventing.rates (
+    consumer text NOT NULL,
+    slots jsonb NOT NULL,
+    used_at timestamp with time zone DEFAULT now() NOT NULL
+);
+CREATE TABLE eventing.rebuilds (
+    projection text NOT NULL,
+    id uuid NOT NULL,
+    status text NOT NULL,
+    requested_by text NOT NULL,
+    requested_at timestamp with time zone DEFAULT now() NOT NULL,
+    started_at timestamp with time zone,
+    finished_at timestamp with time zone,
+    built_to text DEFAULT ''::text NOT NULL,
+    followed pg_snapshot,
+    events_read bigint DEFAULT 0 NOT NULL,
+    events_total bigint DEFAULT 0 NOT NULL,
+    streams bigint DEFAULT 0 NOT NULL,
+    working_ms bigint DEFAULT 0 NOT NULL,
+    error text,
+    origin timestamp with time zone
+);
+CREATE TABLE eventing.refused_events (
+    "position" bigint NOT NULL,
+    service text NOT NULL,
+    subject text NOT NULL
+);
+CREATE TABLE eventing.refused_subjects (
+    service text NOT NULL,
+    subject text NOT NULL,
+    error text NOT NULL,
+    attempts integer NOT NULL,
+    refused_at timestamp with time zone DEFAULT now() NOT NULL,
+    due timestamp with time zone NOT NULL
+);
+CREATE TABLE eventing.relays (
+    service text NOT NULL,
+    last pg_snapshot NOT NULL,
+    next pg_snapshot NOT NULL,
+    "position" bigint NOT NULL,
+    leader text,
+    leader_until timestamp with time zone,
+    marks jsonb
+);
+CREATE TABLE eventing.replays (
+    id uuid DEFAULT gen_random_uuid() NOT NULL,
+    service text NOT NULL,
+    consumer text NOT NULL,
+    types text[] NOT NULL,
+    since timestamp with time zone NOT NULL,
+    "position" bigint NOT NULL,
+    last bigint NOT NULL,
+    inbox_ms double precision,
+    sent bigint DEFAULT 0 NOT NULL,
+    total bigint NOT NULL,
+    oldest timestamp with time zone,
+    deleted_until timestamp with time zone,
+    claim uuid,
+    claimed_until timestamp with time zone,
+    error text,
+    outcome text,
+    actor text NOT NULL,
+    created_at timestamp with time zone DEFAULT now() NOT NULL,
+    finished_at timestamp with time zone
+);
+CREATE TABLE eventing.saga_events (
+    consumer text NOT NULL,
+    subject text NOT NULL,
+    id uuid NOT NULL,
+    "position" bigint NOT NULL,
+    event_id text NOT NULL,
+    type text NOT NULL,
+    body text NOT NULL,
+    is_offered boolean DEFAULT false NOT NULL,
+    stored_at timestamp with time zone DEFAULT now() NOT NULL
+);
+ALTER TABLE eventing.saga_events ALTER COLUMN "position" ADD GENERATED ALWAYS AS IDENTITY (
+    SEQUENCE NAME eventing.saga_events_position_seq
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1
+);
+CREATE TABLE eventing.sagas (
+    consumer text NOT NULL,
+    subject text NOT NULL,
+    step text NOT NULL,
+    since timestamp with time zone NOT NULL,
+    started_at timestamp with time zone,
+    ended_at timestamp with time zone,
+    state jsonb DEFAULT '{}'::jsonb NOT NULL,
+    undo jsonb DEFAULT '[]'::jsonb NOT NULL,
+    reason text,
+    deadline timestamp with time zone,
+    deadline_id text,
+    metadata jsonb DEFAULT '{}'::jsonb NOT NULL,
+    history jsonb DEFAULT '[]'::jsonb NOT NULL,
+    has_events boolean DEFAULT false NOT NULL,
+    ignored integer DEFAULT 0 NOT NULL
+);
+CREATE TABLE eventing.samples (
+    consumer text NOT NULL,
+    at timestamp with time zone NOT NULL,
+    service text NOT NULL,
+    pending integer NOT NULL,
+    lag_seconds double precision NOT NULL,
+    waiting integer,
+    failed integer NOT NULL,
+    dead_letters integer NOT NULL,
+    unrouted integer NOT NULL
+);
+CREATE TABLE eventing.schema_versions (
+    version integer NOT NULL,
+    applied_at timestamp with time zone DEFAULT now() NOT NULL,
+    origin timestamp with time zone DEFAULT pg_postmaster_start_time()
+);
+CREATE TABLE eventing.streams (
+    category text NOT NULL,
+    projection text,
+    view text
+);
+CREATE TABLE eventing.timers (
+    key text NOT NULL,
+    service text DEFAULT 'voucher'::text NOT NULL,
+    id uuid NOT NULL,
+    due timestamp with time zone NOT NULL,
+    type text NOT NULL,
+    subject text NOT NULL,
+    data jsonb,
+    metadata jsonb NOT NULL,
+    claimed_until timestamp with time zone,
+    rounds integer DEFAULT 0 NOT NULL,
+    error text,
+    claim uuid
+);
+CREATE TABLE eventing.tries (
+    body_hash text NOT NULL,
+    service text DEFAULT 'voucher'::text NOT NULL,
+    tries integer NOT NULL,
+    last_at timestamp with time zone DEFAULT now() NOT NULL
+);
+CREATE TABLE public.known_orders (
+    id text NOT NULL COLLATE pg_catalog."C"
+);
+CREATE TABLE public.migrations (
+    id integer NOT NULL,
+    "timestamp" bigint NOT NULL,
+    name character varying NOT NULL
+);
+CREATE SEQUENCE public.migrations_id_seq
+    AS integer
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1;
+ALTER SEQUENCE public.migrations_id_seq OWNED BY public.migrations.id;
+CREATE TABLE public.ordermill_origin (
+    url_database text NOT NULL,
+    is_enforced boolean
+);
+CREATE TABLE public.vouchers (
+    order_id uuid NOT NULL,
+    code text NOT NULL,
+    user_id text NOT NULL,
+    amount numeric NOT NULL,
+    currency text NOT NULL,
+    status text NOT NULL,
+    expires_at timestamp(3) with time zone NOT NULL,
+    created_at timestamp(3) with time zone NOT NULL,
+    updated_at timestamp(3) with time zone NOT NULL,
+    version integer NOT NULL,
+    locked boolean DEFAULT false NOT NULL
+);
+ALTER TABLE ONLY public.migrations ALTER COLUMN id SET DEFAULT nextval('public.migrations_id_seq'::regclass);
+
+INSERT INTO eventing.answers_secret VALUES
+	('c738f864-0b41-4582-89d8-c8f2f886fce5c8c08dd7-cc4d-47b4-b71a-acefbbceabb4');
+
+INSERT INTO eventing.consumers VALUES
+	('voucher', 'voucher', 'ordermill', '["order.created", "order.sent", "order.delivered", "order.cancelled", "order.items-cancelled", "order.return-received", "payment.reversed"]', '[1000, 10000, 60000]', false, NULL, '2027-01-01 06:30:06.488898+00', 2592000000, 0);
+
+
+INSERT INTO eventing.event_log OVERRIDING SYSTEM VALUE VALUES
+	(1, '1071', 'voucher', 'voucher-01a2cff0-fe6e-799a-b52e-df1970f783c5', 1, '01a2cff0-ff3c-7d3a-a8cc-4c6b81d1fdb2', 'voucher.issued', 2, '01a2cff0-fe6e-799a-b52e-df1970f783c5', '2027-01-01 06:30:07.413+00', '{"code": "46F8-SCXY-SBKD", "amount": "5.00", "locked": true, "userId": "ada", "currency": "EUR", "expiresAt": "2027-04-01T06:30:07.413Z"}', '{"actor": "voucher", "source": "/voucher", "causationid": "01a2cff0-ff10-7b34-b21f-94667de83796", "traceparent": "00-e806947fcee011e4f00c89d73689983d-6d41f3fb591a872c-01", "correlationid": "01a2cff0-fe71-7cc6-8b6d-23a946ae5eb0"}', false, '2027-01-01 06:30:07.427429+00', '2027-01-01 06:29:57.424528+00'),
+	(2, '1075', 'voucher', 'voucher-01a2cff0-feb4-7244-834a-eb413f9941e0', 1, '01a2cff0-ff5e-713b-9b76-c3f2287ee0ce', 'voucher.issued', 2, '01a2cff0-feb4-7244-834a-eb413f9941e0', '2027-01-01 06:30:07.451+00', '{"code": "J89P-AF49-5KWG", "amount": "5.00", "locked": true, "userId": "ada", "currency": "EUR", "expiresAt": "2027-04-01T06:30:07.451Z"}', '{"actor": "voucher", "source": "/voucher", "causationid": "01a2cff0-ff3f-72a7-a2ea-de0d570a29cc", "traceparent": "00-29c0f18dd1a98021d1165c39b0ed683e-fb035b225ed44c24-01", "correlationid": "01a2cff0-feb4-7c7d-aee5-c8dde0c4184a"}', false, '2027-01-01 06:30:07.482861+00', '2027-01-01 06:29:57.424528+00'),
+	(3, '1087', 'voucher', 'voucher-01a2cff0-fe6e-799a-b52e-df1970f783c5', 2, '01a2cff0-fff3-7cc3-8e9b-8cf699fec170', 'voucher.unlocked', 1, '01a2cff0-fe6e-799a-b52e-df1970f783c5', '2027-01-01 06:30:07.603+00', '{"reason": "order_delivered"}', '{"actor": "voucher", "source": "/voucher", "causationid": "01a2cff0-ffe9-7f7b-86ad-3f6c387ff3ac", "traceparent": "00-e806947fcee011e4f00c89d73689983d-6d41f3fb591a872c-01", "correlationid": "01a2cff0-fe71-7cc6-8b6d-23a946ae5eb0"}', true, '2027-01-01 06:30:07.604971+00', '2027-01-01 06:29:57.424528+00'),
+	(4, '1087', 'voucher', 'voucher-01a2cff0-feb4-7244-834a-eb413f9941e0', 2, '01a2cff0-fff3-7b53-843a-f46b043ce9be', 'voucher.unlocked', 1, '01a2cff0-feb4-7244-834a-eb413f9941e0', '2027-01-01 06:30:07.603+00', '{"reason": "order_delivered"}', '{"actor": "voucher", "source": "/voucher", "causationid": "01a2cff0-ffe9-76de-924e-4c666bb62704", "traceparent": "00-29c0f18dd1a98021d1165c39b0ed683e-fb035b225ed44c24-01", "correlationid": "01a2cff0-feb4-7c7d-aee5-c8dde0c4184a"}', true, '2027-01-01 06:30:07.604971+00', '2027-01-01 06:29:57.424528+00'),
+	(5, '1111', 'voucher', 'voucher-01a2cff1-0032-70d7-9987-610b8d5a51cf', 1, '01a2cff1-0068-76a5-ba3b-d1247de3b099', 'voucher.issued', 2, '01a2cff1-0032-70d7-9987-610b8d5a51cf', '2027-01-01 06:30:07.719+00', '{"code": "M99J-6DPB-TRZB", "amount": "5.00", "locked": true, "userId": "ada", "currency": "EUR", "expiresAt": "2027-04-01T06:30:07.719Z"}', '{"actor": "voucher", "source": "/voucher", "causationid": "01a2cff1-0056-76c9-959a-32c2de182c40", "traceparent": "00-b0df17777304c94bffefab6653b669b5-e0826540888364fc-01", "correlationid": "01a2cff1-0033-746b-85db-aa89690f3af3"}', false, '2027-01-01 06:30:07.720799+00', '2027-01-01 06:29:57.424528+00');
+
+
+
+
+
+INSERT INTO eventing.inbox VALUES
+	('/order', '01a2cff0-fe71-7a27-a1ce-ca60f7ac41da', 'voucher', '2027-01-01 06:30:07.267617+00', '2027-01-01 06:30:07.215+00', 1),
+	('/order', '01a2cff0-feb4-7c60-ab3e-66c1513b2b70', 'voucher', '2027-01-01 06:30:07.321884+00', '2027-01-01 06:30:07.284+00', 1),
+	('/order', '01a2cff0-ff10-7b34-b21f-94667de83796', 'voucher', '2027-01-01 06:30:07.427429+00', '2027-01-01 06:30:07.375+00', 1),
+	('/order', '01a2cff0-ff3f-72a7-a2ea-de0d570a29cc', 'voucher', '2027-01-01 06:30:07.482861+00', '2027-01-01 06:30:07.423+00', 1),
+	('/order', '01a2cff0-ffe9-76de-924e-4c666bb62704', 'voucher', '2027-01-01 06:30:07.604971+00', '2027-01-01 06:30:07.592+00', 1),
+	('/order', '01a2cff0-ffe9-7f7b-86ad-3f6c387ff3ac', 'voucher', '2027-01-01 06:30:07.604971+00', '2027-01-01 06:30:07.592+00', 1),
+	('/order', '01a2cff1-0033-7dcb-9df4-92ed0a51e6b0', 'voucher', '2027-01-01 06:30:07.675858+00', '2027-01-01 06:30:07.666+00', 1),
+	('/order', '01a2cff1-003b-76fa-b970-0678ab100dd6', 'voucher', '2027-01-01 06:30:07.692285+00', '2027-01-01 06:30:07.675+00', 1),
+	('/order', '01a2cff1-0047-795f-9363-4c5601042e27', 'voucher', '2027-01-01 06:30:07.705388+00', '2027-01-01 06:30:07.687+00', 1),
+	('/order', '01a2cff1-0056-76c9-959a-32c2de182c40', 'voucher', '2027-01-01 06:30:07.720799+00', '2027-01-01 06:30:07.702+00', 1),
+	('/order', '01a2cff1-00e8-758c-a6a3-90f61ffe8339', 'voucher', '2027-01-01 06:30:07.858966+00', '2027-01-01 06:30:07.848+00', 1);
+INSERT INTO eventing.instances VALUES
+	('00875ace-5478-4645-8556-79a79512411a pid:[4026531836] 11291 46c6c905-dd7d-4f32-92cc-1aa4800fb3f3', 'voucher', 'ordermill', 'f32cde2f-f37e-4eff-8aae-e70646d50bdf', 'own', '{"voucher": ["order.created", "order.sent", "order.delivered", "order.cancelled", "order.items-cancelled", "order.return-received", "payment.reversed"]}', '{"voucher": []}', '2027-01-01 06:30:06.775441+00', '2027-01-01 06:30:06.775441+00', '[]');
+
+
+
+
+
+
+
+
+
+
+
+
+
+INSERT INTO eventing.relays VALUES
+	('voucher', '1112:1112:', '1112:1112:', 0, '00875ace-5478-4645-8556-79a79512411a pid:[4026531836] 11291 46c6c905-dd7d-4f32-92cc-1aa4800fb3f3', '2027-01-01 06:30:12.792127+00', '{"last": {"newest": "5", "origin": "2027-01-01T06:29:57.424528Z", "snapshot": "1112:1112:"}, "next": {"newest": "5", "origin": "2027-01-01T06:29:57.424528Z", "snapshot": "1112:1112:"}}');
+
+
+
+INSERT INTO eventing.samples VALUES
+	('voucher', '2027-01-01 06:30:00+00', 'voucher', 0, 0, 0, 0, 0, 0);
+
+INSERT INTO eventing.schema_versions VALUES
+	(1, '2027-01-01 06:30:06.099007+00', '2027-01-01 06:29:57.424528+00'),
+	(2, '2027-01-01 06:30:06.099007+00', '2027-01-01 06:29:57.424528+00'),
+	(3, '2027-01-01 06:30:06.099007+00', '2027-01-01 06:29:57.424528+00'),
+	(4, '2027-01-01 06:30:06.099007+00', '2027-01-01 06:29:57.424528+00'),
+	(5, '2027-01-01 06:30:06.099007+00', '2027-01-01 06:29:57.424528+00'),
+	(6, '2027-01-01 06:30:06.099007+00', '2027-01-01 06:29:57.424528+00'),
+	(7, '2027-01-01 06:30:06.099007+00', '2027-01-01 06:29:57.424528+00'),
+	(8, '2027-01-01 06:30:06.099007+00', '2027-01-01 06:29:57.424528+00');
+INSERT INTO eventing.streams VALUES
+	('voucher', 'voucher', 'vouchers'),
+	('redemption', NULL, NULL),
+	('terms', NULL, NULL);
+
+INSERT INTO eventing.timers VALUES
+	('expiry-01a2cff0-fe6e-799a-b52e-df1970f783c5', 'voucher', '01a2cff0-ff3d-7f3e-9fb8-c1f59818cd0e', '2027-04-01 06:30:07.413+00', 'voucher.expiry-due', '01a2cff0-fe6e-799a-b52e-df1970f783c5', NULL, '{"causationid": "01a2cff0-ff3c-7d3a-a8cc-4c6b81d1fdb2", "traceparent": "00-e806947fcee011e4f00c89d73689983d-6d41f3fb591a872c-01", "correlationid": "01a2cff0-fe71-7cc6-8b6d-23a946ae5eb0"}', NULL, 0, NULL, NULL),
+	('expiry-01a2cff0-feb4-7244-834a-eb413f9941e0', 'voucher', '01a2cff0-ff5e-7d6b-b814-7db4b623aaaf', '2027-04-01 06:30:07.451+00', 'voucher.expiry-due', '01a2cff0-feb4-7244-834a-eb413f9941e0', NULL, '{"causationid": "01a2cff0-ff5e-713b-9b76-c3f2287ee0ce", "traceparent": "00-29c0f18dd1a98021d1165c39b0ed683e-fb035b225ed44c24-01", "correlationid": "01a2cff0-feb4-7c7d-aee5-c8dde0c4184a"}', NULL, 0, NULL, NULL),
+	('expiry-01a2cff1-0032-70d7-9987-610b8d5a51cf', 'voucher', '01a2cff1-0068-7474-bf06-c61a2750bf30', '2027-04-01 06:30:07.719+00', 'voucher.expiry-due', '01a2cff1-0032-70d7-9987-610b8d5a51cf', NULL, '{"causationid": "01a2cff1-0068-76a5-ba3b-d1247de3b099", "traceparent": "00-b0df17777304c94bffefab6653b669b5-e0826540888364fc-01", "correlationid": "01a2cff1-0033-746b-85db-aa89690f3af3"}', NULL, 0, NULL, NULL);
+
+INSERT INTO public.known_orders VALUES
+	('01a2cff0-fe6e-799a-b52e-df1970f783c5'),
+	('01a2cff0-feb4-7244-834a-eb413f9941e0'),
+	('01a2cff1-0032-70d7-9987-610b8d5a51cf'),
+	('01a2cff1-003b-73c3-b846-875d2f3a3a1e'),
+	('01a2cff1-0047-7d4f-b616-0b35137532e1'),
+	('01a2cff1-00e8-726e-9979-c4a6100e81b1');
+INSERT INTO public.migrations VALUES
+	(1, 1764000000020, 'ServiceTables1764000000020'),
+	(2, 1764000000021, 'Streams1764000000021'),
+	(3, 1764000000022, 'ResponsesByTime1764000000022'),
+	(4, 1764000000023, 'RebuildOrigin1764000000023'),
+	(5, 1764000300000, 'Vouchers1764000300000'),
+	(6, 1764000300001, 'LockedVouchers1764000300001'),
+	(7, 1764000300002, 'KnownOrders1764000300002');
+INSERT INTO public.ordermill_origin VALUES
+	('postgres', true);
+INSERT INTO public.vouchers VALUES
+	('01a2cff0-fe6e-799a-b52e-df1970f783c5', '46F8-SCXY-SBKD', 'ada', 5.00, 'EUR', 'issued', '2027-04-01 06:30:07.413+00', '2027-01-01 06:30:07.413+00', '2027-01-01 06:30:07.603+00', 2, false),
+	('01a2cff0-feb4-7244-834a-eb413f9941e0', 'J89P-AF49-5KWG', 'ada', 5.00, 'EUR', 'issued', '2027-04-01 06:30:07.451+00', '2027-01-01 06:30:07.451+00', '2027-01-01 06:30:07.603+00', 2, false),
+	('01a2cff1-0032-70d7-9987-610b8d5a51cf', 'M99J-6DPB-TRZB', 'ada', 5.00, 'EUR', 'issued', '2027-04-01 06:30:07.719+00', '2027-01-01 06:30:07.719+00', '2027-01-01 06:30:07.719+00', 1, true);
+SELECT pg_catalog.setval('eventing.dead_letters_id_seq', 1, false);
+SELECT pg_catalog.setval('eventing.event_log_position_seq', 5, true);
+SELECT pg_catalog.setval('eventing.saga_events_position_seq', 1, false);
+SELECT pg_catalog.setval('public.migrations_id_seq', 7, true);
+ALTER TABLE ONLY eventing.answers
+    ADD CONSTRAINT answers_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.clock
+    ADD CONSTRAINT clock_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.consumers
+    ADD CONSTRAINT consumers_pkey PRIMARY KEY (consumer);
+ALTER TABLE ONLY eventing.dead_letters
+    ADD CONSTRAINT dead_letters_letter_id_key UNIQUE (letter_id);
+ALTER TABLE ONLY eventing.dead_letters
+    ADD CONSTRAINT dead_letters_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.deleted_events
+    ADD CONSTRAINT deleted_events_pkey PRIMARY KEY (service);
+ALTER TABLE ONLY eventing.event_log
+    ADD CONSTRAINT event_log_pkey PRIMARY KEY ("position");
+ALTER TABLE ONLY eventing.event_log
+    ADD CONSTRAINT event_log_stream_version UNIQUE (stream, version);
+ALTER TABLE ONLY eventing.fired_timers
+    ADD CONSTRAINT fired_timers_pkey PRIMARY KEY (subject, id);
+ALTER TABLE ONLY eventing.group_lanes
+    ADD CONSTRAINT group_lanes_pkey PRIMARY KEY (consumer, group_key, priority, written_at);
+ALTER TABLE ONLY eventing.group_rates
+    ADD CONSTRAINT group_rates_pkey PRIMARY KEY (consumer, group_key, written_at);
+ALTER TABLE ONLY eventing.held_events
+    ADD CONSTRAINT held_events_pkey PRIMARY KEY (subject_id, "position");
+ALTER TABLE ONLY eventing.held_subjects
+    ADD CONSTRAINT held_subjects_key UNIQUE (consumer, source, subject);
+ALTER TABLE ONLY eventing.held_subjects
+    ADD CONSTRAINT held_subjects_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.inbox
+    ADD CONSTRAINT inbox_message PRIMARY KEY (source, id, service);
+ALTER TABLE ONLY eventing.instances
+    ADD CONSTRAINT instances_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.job_results
+    ADD CONSTRAINT job_results_pkey PRIMARY KEY (event_id, source, consumer);
+ALTER TABLE ONLY eventing.jobs
+    ADD CONSTRAINT jobs_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.lag_samples
+    ADD CONSTRAINT lag_samples_pkey PRIMARY KEY (at);
+ALTER TABLE ONLY eventing.lane_cursors
+    ADD CONSTRAINT lane_cursors_pkey PRIMARY KEY (consumer, version);
+ALTER TABLE ONLY eventing.lanes
+    ADD CONSTRAINT lanes_pkey PRIMARY KEY (consumer, group_key, priority);
+ALTER TABLE ONLY eventing.letter_errors
+    ADD CONSTRAINT letter_errors_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.operations
+    ADD CONSTRAINT operations_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.pauses
+    ADD CONSTRAINT pauses_pkey PRIMARY KEY (consumer);
+ALTER TABLE ONLY eventing.queues
+    ADD CONSTRAINT queues_pkey PRIMARY KEY (consumer);
+ALTER TABLE ONLY eventing.rates
+    ADD CONSTRAINT rates_pkey PRIMARY KEY (consumer);
+ALTER TABLE ONLY eventing.rebuilds
+    ADD CONSTRAINT rebuilds_pkey PRIMARY KEY (projection);
+ALTER TABLE ONLY eventing.refused_events
+    ADD CONSTRAINT refused_events_pkey PRIMARY KEY ("position");
+ALTER TABLE ONLY eventing.refused_subjects
+    ADD CONSTRAINT refused_subjects_pkey PRIMARY KEY (service, subject);
+ALTER TABLE ONLY eventing.relays
+    ADD CONSTRAINT relays_pkey PRIMARY KEY (service);
+ALTER TABLE ONLY eventing.replays
+    ADD CONSTRAINT replays_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY eventing.saga_events
+    ADD CONSTRAINT saga_events_pkey PRIMARY KEY (consumer, subject, id);
+ALTER TABLE ONLY eventing.sagas
+    ADD CONSTRAINT sagas_pkey PRIMARY KEY (consumer, subject);
+ALTER TABLE ONLY eventing.samples
+    ADD CONSTRAINT samples_pkey PRIMARY KEY (consumer, at);
+ALTER TABLE ONLY eventing.schedules
+    ADD CONSTRAINT schedules_pkey PRIMARY KEY (consumer, name);
+ALTER TABLE ONLY eventing.schema_versions
+    ADD CONSTRAINT schema_versions_pkey PRIMARY KEY (version);
+ALTER TABLE ONLY eventing.streams
+    ADD CONSTRAINT streams_pkey PRIMARY KEY (category);
+ALTER TABLE ONLY eventing.streams
+    ADD CONSTRAINT streams_projection_key UNIQUE (projection);
+ALTER TABLE ONLY eventing.timer_requests
+    ADD CONSTRAINT timer_requests_pkey PRIMARY KEY (key, service);
+ALTER TABLE ONLY eventing.timers
+    ADD CONSTRAINT timers_key PRIMARY KEY (key, service);
+ALTER TABLE ONLY eventing.tries
+    ADD CONSTRAINT tries_body PRIMARY KEY (body_hash, service);
+ALTER TABLE ONLY public.migrations
+    ADD CONSTRAINT "PK_8c82d7f526340ab734260ea46be" PRIMARY KEY (id);
+ALTER TABLE ONLY public.known_orders
+    ADD CONSTRAINT known_orders_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY public.ordermill_origin
+    ADD CONSTRAINT ordermill_origin_pkey PRIMARY KEY (url_database);
+ALTER TABLE ONLY public.vouchers
+    ADD CONSTRAINT vouchers_code UNIQUE (code);
+ALTER TABLE ONLY public.vouchers
+    ADD CONSTRAINT vouchers_pkey PRIMARY KEY (order_id);
+CREATE INDEX answers_answered_at ON eventing.answers USING btree (answered_at);
+CREATE INDEX dead_letters_parked_at ON eventing.dead_letters USING btree (parked_at, letter_id);
+CREATE INDEX event_log_appended_at ON eventing.event_log USING brin (appended_at) WITH (autosummarize='on');
+CREATE INDEX event_log_expiring ON eventing.event_log USING btree (appended_at) WHERE (stream IS NULL);
+CREATE INDEX event_log_subject ON eventing.event_log USING btree (subject) WHERE (stream IS NULL);
+CREATE INDEX event_log_transaction ON eventing.event_log USING btree (transaction_id, "position");
+CREATE INDEX fired_timers_fired_at ON eventing.fired_timers USING btree (fired_at);
+CREATE INDEX group_lanes_due ON eventing.group_lanes USING btree (consumer, priority, due) WHERE isfinite(due);
+CREATE INDEX group_rates_not_before ON eventing.group_rates USING btree (not_before);
+CREATE INDEX held_events_event ON eventing.held_events USING btree (event_id);
+CREATE INDEX held_subjects_due ON eventing.held_subjects USING btree (consumer, due);
+CREATE INDEX held_subjects_failed ON eventing.held_subjects USING btree (consumer, letter_id) WHERE (error IS NOT NULL);
+CREATE INDEX inbox_handled_at ON eventing.inbox USING btree (handled_at);
+CREATE INDEX job_results_cancelled ON eventing.job_results USING btree (consumer) WHERE is_new_cancellation;
+CREATE INDEX job_results_ended_at ON eventing.job_results USING btree (ended_at);
+CREATE INDEX jobs_due ON eventing.jobs USING btree (consumer, due, id) WHERE (key IS NULL);
+CREATE INDEX jobs_event ON eventing.jobs USING btree (event_id) WHERE (source IS NOT NULL);
+CREATE UNIQUE INDEX jobs_key ON eventing.jobs USING btree (key, service) WHERE (key IS NOT NULL);
+CREATE INDEX jobs_lane ON eventing.jobs USING btree (consumer, priority, group_key, due, id) WHERE (priority IS NOT NULL);
+CREATE INDEX jobs_timers_due ON eventing.jobs USING btree (consumer, due, id) WHERE (key IS NOT NULL);
+CREATE INDEX jobs_timers_subject ON eventing.jobs USING btree (subject) WHERE (key IS NOT NULL);
+CREATE INDEX jobs_turn ON eventing.jobs USING btree (consumer, group_key) WHERE (turn IS NOT NULL);
+CREATE INDEX lanes_due ON eventing.lanes USING btree (consumer, priority, due) WHERE isfinite(due);
+CREATE INDEX letter_errors_redriven_at ON eventing.letter_errors USING btree (redriven_at);
+CREATE INDEX operations_at ON eventing.operations USING btree (at, id);
+CREATE INDEX operations_event_id ON eventing.operations USING btree (event_id);
+CREATE INDEX refused_events_subject ON eventing.refused_events USING btree (service, subject, "position");
+CREATE INDEX refused_subjects_due ON eventing.refused_subjects USING btree (service, due);
+CREATE INDEX replays_open ON eventing.replays USING btree (service, consumer, created_at, id) WHERE (outcome IS NULL);
+CREATE INDEX saga_events_stored_at ON eventing.saga_events USING btree (stored_at);
+CREATE INDEX sagas_ended_at ON eventing.sagas USING btree (ended_at) WHERE (ended_at IS NOT NULL);
+CREATE INDEX sagas_not_started ON eventing.sagas USING btree (since) WHERE (started_at IS NULL);
+CREATE INDEX sagas_step ON eventing.sagas USING btree (consumer, step, since, subject) WHERE (step <> ''::text);
+CREATE INDEX samples_at ON eventing.samples USING btree (at);
+CREATE INDEX timers_due ON eventing.timers USING btree (service, due);
+CREATE INDEX timers_subject ON eventing.timers USING btree (subject);
+CREATE INDEX vouchers_of_user ON public.vouchers USING btree (user_id, created_at DESC, order_id DESC);
+CREATE TRIGGER check_positions BEFORE INSERT ON eventing.event_log FOR EACH STATEMENT WHEN ((current_setting('eventing.positions'::text, true) IS DISTINCT FROM 'checked'::text)) EXECUTE FUNCTION eventing.check_positions();
+CREATE TRIGGER forward_lane BEFORE INSERT ON eventing.lanes FOR EACH ROW WHEN (((new.priority >= 0) AND (new.due <> '1970-01-01 00:00:00+00'::timestamp with time zone))) EXECUTE FUNCTION eventing.forward_lane();
+CREATE TRIGGER keep_refused BEFORE DELETE ON eventing.event_log FOR EACH ROW EXECUTE FUNCTION eventing.keep_refused();
+CREATE CONSTRAINT TRIGGER on_timer_request AFTER INSERT ON eventing.timer_requests DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN ((new.id <> '00000000-0000-0000-0000-000000000000'::uuid)) EXECUTE FUNCTION eventing.on_timer_request();
+ALTER TABLE ONLY eventing.saga_events
+    ADD CONSTRAINT saga_events_consumer_subject_fkey FOREIGN KEY (consumer, subject) REFERENCES eventing.sagas(consumer, subject) ON DELETE CASCADE;
+GRANT SELECT ON TABLE public.ordermill_origin TO PUBLIC;
+\connect postgres
+
+-- Dumped from database version 18.6
+-- Dumped by pg_dump version 18.6
+
+SET statement_timeout = 0;
+SET lock_timeout = 0;
+SET idle_in_transaction_session_timeout = 0;
+SET client_encoding = 'UTF8';
+SET standard_conforming_strings = on;
+SELECT pg_catalog.set_config('search_path', '', false);
+SET check_function_bodies = false;
+SET xmloption = content;
+SET client_min_messages = warning;
+SET row_security = off;
