@@ -10,6 +10,7 @@ import { type CloudEvent, createEventing, type DatabaseClient, RetryAfter } from
 import { migrateDatabase } from '../../src/postgres/schema.js';
 import { listNamedTimers } from '../../src/queue/stored-timers.js';
 import { readSaga, requestSagaFailure } from '../../src/sagas/stored-sagas.js';
+import { yearly, yearlyRun } from '../cron/report-schedule.js';
 import { testServerUrl } from '../../src/testing/test-database.js';
 import { endBackends } from '../support/test-log.js';
 import type { Service } from './service.js';
@@ -335,13 +336,13 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
       if (id === 1) await service.begin((other) => set(other, 'a', 2));
     });
     let runs = 0;
-    consumer.cron('report', { pattern: '0 0 1 1 *', missed: 'all' }, (_, tx) => {
+    consumer.cron('report', { ...yearly, missed: 'all' }, (_, tx) => {
       runs += 1;
       if (runs === 1) throw new RetryAfter(0);
       return runs <= 3 ? Promise.reject(new Error('run')) : service.insert(tx, 3);
     });
     await eventing.start();
-    await server.query(`update eventing.schedules set next_run = date_trunc('year', now() - interval '1 year', 'UTC')`);
+    await server.query('update eventing.schedules set next_run = $1', [yearlyRun(-1)]);
     await service.begin(async (tx) => {
       for (const [key, id, inMs] of [
         ['a', 9, 60_000],

@@ -2,6 +2,7 @@ import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { z } from 'zod';
 import { type ErrorContext, InvalidValue } from '../../src/index.js';
+import { yearly } from '../cron/report-schedule.js';
 import { Services, transports, writeEffect } from '../support/services.js';
 
 const text = z.object({ text: z.string() });
@@ -19,7 +20,7 @@ describe('A strict service', () => {
     for (const type of ['thing.mad', 'other.*', 'constructor'])
       for (const add of [() => shop.on(type, writeEffect), () => mail.onBatch(type, () => undefined)])
         expect(add).to.throw(InvalidValue, `type: the option events has no "${type}"`);
-    await shop.cron('nightly', { pattern: '0 0 1 1 *' }, writeEffect).start();
+    await shop.cron('nightly', yearly, writeEffect).start();
     await services.database.transaction(async (tx) => {
       for (const type of ['thing.mad', 'thing.*']) {
         const event = { type, subject: 'a', data: { text: 'a' } };

@@ -3,7 +3,13 @@ import { listSchedules, type StoredSchedule } from '../../src/event-sourcing/int
 import type { CronEvent, CronOptions } from '../../src/index.js';
 import type { Services } from '../support/services.js';
 
-export const yearly = { pattern: '0 0 1 1 *' };
+const now = new Date();
+
+/** A planned time of `yearly`: 0 is the latest, and 1 the next. Both are about half a year away, so neither passes during a test. */
+export const yearlyRun = (offset: number): string =>
+  new Date(Date.UTC(now.getUTCFullYear() + offset, now.getUTCMonth() - 6)).toISOString();
+
+export const yearly = { pattern: `0 0 1 ${new Date(yearlyRun(0)).getUTCMonth() + 1} *` };
 
 export const writeTime = ({ time }: CronEvent, tx: pg.PoolClient) => tx.query('insert into effect (text) values ($1)', [time]);
 

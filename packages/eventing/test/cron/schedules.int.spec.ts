@@ -2,10 +2,7 @@ import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { type CronEvent, type CronOptions, InvalidValue } from '../../src/index.js';
 import { Services } from '../support/services.js';
-import { start, stored, writeTime, yearly } from './report-schedule.js';
-
-const thisYear = new Date().getUTCFullYear();
-const newYear = (offset: number): string => `${thisYear + offset}-01-01T00:00:00.000Z`;
+import { start, stored, writeTime, yearly, yearlyRun } from './report-schedule.js';
 
 describe('A schedule', () => {
   let services: Services;
@@ -38,19 +35,19 @@ describe('A schedule', () => {
       expect(() => shop.cron('other', yearly, undefined as never)).to.throw(InvalidValue, 'handler');
     });
 
-    const expected = { latest: [newYear(0)], all: [newYear(-2), newYear(-1), newYear(0)], skip: [] };
+    const expected = { latest: [yearlyRun(0)], all: [yearlyRun(-2), yearlyRun(-1), yearlyRun(0)], skip: [] };
     for (const missed of ['latest', 'all', 'skip'] as const)
       it(`follows missed: '${missed}' after a gap, and runs no time before it existed`, async () => {
         const before = await start(services, { ...yearly, missed });
         await before.idle();
         await before.stop();
-        expect(await stored(services)).to.include({ state: 'dormant', nextRun: newYear(1), lastRun: null });
-        await overdueSince(newYear(-2));
+        expect(await stored(services)).to.include({ state: 'dormant', nextRun: yearlyRun(1), lastRun: null });
+        await overdueSince(yearlyRun(-2));
         await (await start(services, { ...yearly, missed })).idle();
         expect(await services.effects()).to.deep.equal(expected[missed]);
         expect(await stored(services)).to.include({
           state: 'waiting',
-          nextRun: newYear(1),
+          nextRun: yearlyRun(1),
           lastRun: expected[missed].at(-1) ?? null,
         });
       });
@@ -70,10 +67,10 @@ describe('A schedule', () => {
       // The second round repeats the planned time.
       for (let round = 0; round < 2; round += 1) {
         await shop.stop();
-        await overdueSince(newYear(0));
+        await overdueSince(yearlyRun(0));
         await shop.start();
         await shop.idle();
-        expect(await services.effects()).to.deep.equal(Array.from({ length: 4 }, () => newYear(0)));
+        expect(await services.effects()).to.deep.equal(Array.from({ length: 4 }, () => yearlyRun(0)));
       }
       expect(events[0]).to.deep.include({ type: 'report', subject: 'report', source: '/schedules', data: {} });
       expect(events[0]?.id).to.not.equal(events[1]?.id);
@@ -82,7 +79,7 @@ describe('A schedule', () => {
 
     it('is no problem while dormant, and is forgotten after 30 days', async () => {
       await (await start(services)).stop();
-      await overdueSince(newYear(-1));
+      await overdueSince(yearlyRun(-1));
       const without = services.open().on('thing.made', () => undefined);
       await without.start();
       await without.idle();
@@ -114,15 +111,15 @@ describe('A schedule', () => {
         await shop.idle();
       };
       await shop.start();
-      await restart(() => overdueSince(newYear(-1)));
-      expect(calls).to.deep.equal([`${newYear(-1)} 1`, `${newYear(-1)} 2`, `${newYear(0)} 1`]);
+      await restart(() => overdueSince(yearlyRun(-1)));
+      expect(calls).to.deep.equal([`${yearlyRun(-1)} 1`, `${yearlyRun(-1)} 2`, `${yearlyRun(0)} 1`]);
       expect(await services.deadLetters('shop', 1)).to.deep.equal(['report exhausted']);
       await restart(() =>
         services.pool.query(`insert into eventing.jobs (consumer, event_id, type, subject, body, envelope)
                              select service, event_id, type, subject, body, envelope from eventing.dead_letters`),
       );
-      expect(await services.effects()).to.deep.equal([newYear(0), newYear(-1)]);
-      expect(await stored(services)).to.include({ lastRun: newYear(-1), lastResult: 'succeeded', nextRun: newYear(1) });
+      expect(await services.effects()).to.deep.equal([yearlyRun(0), yearlyRun(-1)]);
+      expect(await stored(services)).to.include({ lastRun: yearlyRun(-1), lastResult: 'succeeded', nextRun: yearlyRun(1) });
     });
   });
 });

@@ -4,7 +4,7 @@ import { listSchedules, runScheduleNow } from '../../src/event-sourcing/internal
 import { RetryAfter } from '../../src/index.js';
 import { withChannel } from '../../src/testing/index.js';
 import { gate, Services, transports } from '../support/services.js';
-import { start, stored, writeTime, yearly } from './report-schedule.js';
+import { start, stored, writeTime, yearly, yearlyRun } from './report-schedule.js';
 
 const eachSecond = { pattern: '* * * * * *' };
 
@@ -48,7 +48,8 @@ describe('A schedule', () => {
       const report = async () => (await listSchedules(services.database)).find(({ name }) => name === 'report');
       await until(async () => (await report())?.state === 'waiting');
       expect(await report()).to.include({ ...yearly, timeZone: 'Asia/Tokyo' });
-      expect((await report())?.nextRun).to.match(/-12-31T15:00:00.000Z$/);
+      const midnightInTokyo = new Date(Date.parse(yearlyRun(1)) - 9 * 3_600_000);
+      expect((await report())?.nextRun).to.equal(midnightInTokyo.toISOString());
       expect(services.errors.all).to.deep.equal([]);
     });
 

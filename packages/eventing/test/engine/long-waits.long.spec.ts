@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
+import { yearly } from '../cron/report-schedule.js';
 import { gate, Services, subjects, writeEffect, countOf } from '../support/services.js';
 
 /** Work that waits for this long without a reason is a stall. */
@@ -102,7 +103,7 @@ const timerBehindBacklog = async (services: Services): Promise<void> => {
 const stuck = async (services: Services): Promise<void> => {
   const onError = (): void => undefined;
   const mail = services.open({ onError, rateLimit: { max: 5, perMs: 1_000 } }).on('thing.made', writeEffect);
-  const clock = services.open({ onError, service: 'clock' }).cron('report', { pattern: '0 0 1 1 *' }, () => undefined);
+  const clock = services.open({ onError, service: 'clock' }).cron('report', yearly, () => undefined);
   await mail.start();
   await clock.start();
   await services.pool.query('alter table eventing.rates add constraint closed check (false)');

@@ -1,9 +1,8 @@
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { PermanentError } from '../../../src/index.js';
+import { yearly } from '../../cron/report-schedule.js';
 import { Services, subjects, textOf, writeEffect } from '../../support/services.js';
-
-const yearly = { pattern: '0 0 1 1 *' };
 
 describe('A consumer with tables', () => {
   let services: Services;
