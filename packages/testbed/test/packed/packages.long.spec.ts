@@ -209,10 +209,15 @@ describe('the published packages, installed outside of the repository', () => {
   });
 
   describe('all together', () => {
-    before(() => install('@types/node@20', ...Object.values(tarballs)));
+    before(() => install('@types/node@20', 'typescript@5', ...Object.values(tarballs)));
 
-    const compile = (options = ''): Promise<void> =>
-      new ShellCommand(`node '${join(root, 'node_modules/typescript/bin/tsc')}' ${options}`, { cwd }).succeeded();
+    const compilers = {
+      5: 'node_modules/typescript/bin/tsc',
+      6: join(root, 'node_modules/typescript/bin/tsc'),
+      7: join(root, 'node_modules/typescript-native/bin/tsc'),
+    };
+    const compile = (version: keyof typeof compilers, options = ''): Promise<void> =>
+      new ShellCommand(`node '${compilers[version]}' ${options}`, { cwd }).succeeded();
 
     it('have commands that start, and name the settings that they lack', async () => {
       const runners = ['order', 'payment', 'voucher', 'event-store'].map((name) => `${name}-service`);
@@ -227,12 +232,13 @@ describe('the published packages, installed outside of the repository', () => {
       it(`give require and import the same types with --module ${module}`, async () => {
         for (const [name, source] of Object.entries(mixedProject)) await write(name, source);
         await compile(
+          6,
           `--module ${module} --ignoreConfig --strict --declaration --skipLibCheck --target es2022 --types node imported.mts`,
         );
         await run(process.execPath, ['required.cjs'], { cwd });
       });
 
-    it('type-check and run in ES modules and in CommonJS', async () => {
+    it('type-check with TypeScript 5, 6 and 7, and run in ES modules and in CommonJS', async () => {
       await write('tsconfig.json', { compilerOptions, include: ['esm', 'commonjs'] });
       await write('esm/package.json', { type: 'module' });
       await write('commonjs/package.json', { type: 'commonjs' });
@@ -255,7 +261,9 @@ describe('the published packages, installed outside of the repository', () => {
         await write(`esm/${name.split('/')[1]}-readme.ts`, example);
       }
 
-      await compile();
+      await compile(5, '--noEmit');
+      await compile(6, '--noEmit');
+      await compile(7);
       for (const project of ['esm', 'commonjs']) {
         await run(process.execPath, ['entries.js'], { cwd: join(cwd, project) });
         const { stdout } = await run(process.execPath, ['program.js'], { cwd: join(cwd, project), timeout: 20_000 });
