@@ -1,8 +1,10 @@
+import { createLogger } from '@ordermill/service-kit';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { once } from 'node:events';
 import { get, type IncomingMessage, request, type RequestListener, type ServerResponse } from 'node:http';
 import { json, text } from 'node:stream/consumers';
+import sinon from 'sinon';
 import { blockedUrl, type Echo, echo, echoed, gatewayTo, listening, unusedUrl } from './support/servers.js';
 import { listeningOverTls, trustCertificate } from './support/tls.js';
 
@@ -144,14 +146,14 @@ describe('HTTP upstream', () => {
       closed = new Promise((resolve) => incoming.socket.once('close', resolve));
       response.writeHead(401).end('no');
     };
-    const { port } = await gatewayTo([await listening(refusing)]);
+    const { port } = await gatewayTo([await listening(refusing, { keepAliveTimeout: 0 })]);
     const outgoing = request({ port, path: '/api/orders', method: 'POST' }).on('error', () => undefined);
     outgoing.write('{');
     const [response] = (await once(outgoing, 'response')) as [IncomingMessage];
     expect(await text(response)).to.equal('no');
     await closed;
     outgoing.destroy();
-  }).timeout(3_000);
+  });
 });
 
 const respondWith =
@@ -252,17 +254,17 @@ describe('HTTP upstream with several replicas', () => {
     expect(statuses).to.have.members([200, 200, 200, 504]);
   });
 
-  it('returns 503 at once after a connection has timed out', async () => {
-    const { url } = await gatewayTo([await blockedUrl()], { connectMs: 1_000 });
-    const ask = async () => {
-      const began = performance.now();
+  it('returns 503 without a further attempt after a connection has timed out', async () => {
+    const log = createLogger('silent');
+    const failedAttempts = sinon.spy(log, 'warn');
+    const { url } = await gatewayTo([await blockedUrl()], { connectMs: 50, log });
+    for (let round = 0; round < 2; round += 1) {
       const response = await fetch(`${url}/api/orders`);
       expect(response.status).to.equal(503);
       expect(response.headers.get('retry-after')).to.match(/^\d+$/);
-      return performance.now() - began;
-    };
-    expect(await ask()).to.be.at.least(990);
-    expect(await ask()).to.be.below(900);
+      expect(failedAttempts.callCount).to.equal(1);
+    }
+    expect(failedAttempts.firstCall.firstArg).to.have.nested.property('err.message', 'no connection within 50 ms');
   });
 
   it('uses another replica if a connection times out', async () => {

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { createServer, type RequestListener, type Server } from 'node:http';
+import { createServer, type RequestListener, type Server, type ServerOptions } from 'node:http';
 import { connect, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { Worker } from 'node:worker_threads';
@@ -26,8 +26,8 @@ export const urlOf = (server: Server): string => {
 };
 
 /** Starts a service and returns its URL. */
-export const listening = async (listener: RequestListener): Promise<string> => {
-  const server = createServer(listener).listen(0, '127.0.0.1');
+export const listening = async (listener: RequestListener, options: ServerOptions = {}): Promise<string> => {
+  const server = createServer(options, listener).listen(0, '127.0.0.1');
   endAfterTest(() => {
     server.close();
     server.closeAllConnections();
