@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { DomainError } from '@ordermill/kernel';
 import { until } from '@ordermill/testbed';
+import { withFakeTime } from '@ordermill/testbed/unit';
 import { expect } from 'chai';
 import sinon from 'sinon';
 import type { DeadLetterActions } from '../src/dead-letter-actions.js';
@@ -32,24 +33,24 @@ describe('A redrive job', () => {
   };
 
   it('looks again when letters are missing, because RabbitMQ hides them for a moment after a restart', async () => {
-    const { job } = await run(result(3, 0), result(0, 0), result(1, 1), result(2, 2));
+    const { job } = await withFakeTime(() => run(result(3, 0), result(0, 0), result(1, 1), result(2, 2)));
     expect(job).to.include({ status: 'done', sent: 3 });
   });
 
   it('ends when letters are still missing at the second look', async () => {
-    const { job, calls } = await run(result(3, 0), result(0, 0), result(0, 0));
+    const { job, calls } = await withFakeTime(() => run(result(3, 0), result(0, 0), result(0, 0)));
     expect(job).to.include({ status: 'done', sent: 0 });
     expect(calls).to.equal(3);
   });
 
   it('continues after a service did not answer, although it has sent all letters that it knew of', async () => {
-    const { job } = await run(result(1, 0), { ...result(1, 1), unavailable: ['shop'] }, result(1, 1));
+    const { job } = await withFakeTime(() => run(result(1, 0), { ...result(1, 1), unavailable: ['shop'] }, result(1, 1)));
     expect(job).to.include({ status: 'done', sent: 2, error: null });
   });
 
   it('retries after a temporary error, and fails after any other', async () => {
     const busy = new DomainError('conflict', 'dead_letters_busy', 'busy');
-    const { job } = await run(result(3, 0), busy, result(3, 1), new Error('broken'));
+    const { job } = await withFakeTime(() => run(result(3, 0), busy, result(3, 1), new Error('broken')));
     expect(job).to.include({ status: 'failed', sent: 1, error: 'broken' });
   });
 

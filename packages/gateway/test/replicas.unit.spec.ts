@@ -1,4 +1,5 @@
 import { EventEmitter, once } from 'node:events';
+import { withFakeTime } from '@ordermill/testbed/unit';
 import { expect } from 'chai';
 import { Replicas, type ReplicaState } from '../src/replicas.js';
 import { listening, unusedUrl } from './support/servers.js';
@@ -12,9 +13,7 @@ const probedReplicas = () => {
     return new Promise((resolve) => probes.emit('probe', resolve));
   });
   const answerProbe = async (state: ReplicaState): Promise<void> => {
-    const keepAlive = setTimeout(() => undefined, 5_000); // the timer between probes does not keep the process alive
     const [resolve] = (await once(probes, 'probe')) as [(state: ReplicaState) => void];
-    clearTimeout(keepAlive);
     resolve(state);
     await new Promise((done) => setImmediate(done));
   };
@@ -39,17 +38,18 @@ describe('Replicas', () => {
     for (const turn of turns) expect(turn).to.have.members(['a', 'b', 'c']);
   });
 
-  it('are last while they are unready', async () => {
-    const { replicas, probed, answerProbe, twoTurns } = probedReplicas();
-    replicas.markUnready('a');
-    replicas.markUnready('a');
-    expect(twoTurns()).to.deep.equal(lastA);
-    await answerProbe('unready');
-    expect(twoTurns()).to.deep.equal(lastA);
-    await answerProbe('ready');
-    expect(twoTurns()).to.have.deep.members(eachFirst);
-    expect(probed).to.deep.equal(['a', 'a']);
-  });
+  it('are last while they are unready', () =>
+    withFakeTime(async () => {
+      const { replicas, probed, answerProbe, twoTurns } = probedReplicas();
+      replicas.markUnready('a');
+      replicas.markUnready('a');
+      expect(twoTurns()).to.deep.equal(lastA);
+      await answerProbe('unready');
+      expect(twoTurns()).to.deep.equal(lastA);
+      await answerProbe('ready');
+      expect(twoTurns()).to.have.deep.members(eachFirst);
+      expect(probed).to.deep.equal(['a', 'a']);
+    }));
 
   it('are tried in the order in which they became unready', () => {
     const { replicas, twoTurns } = probedReplicas();
@@ -58,17 +58,18 @@ describe('Replicas', () => {
     expect(twoTurns()).to.deep.equal(lastA);
   });
 
-  it('are left out while they are unreachable, and last until they are ready', async () => {
-    const { replicas, answerProbe, twoTurns } = probedReplicas();
-    replicas.markUnreachable('a');
-    expect(twoTurns()).to.deep.equal([['b'], ['b']]);
-    await answerProbe('unreachable');
-    expect(twoTurns()).to.deep.equal([['b'], ['b']]);
-    await answerProbe('unready');
-    expect(twoTurns()).to.deep.equal(lastA);
-    await answerProbe('ready');
-    expect(twoTurns()).to.have.deep.members(eachFirst);
-  });
+  it('are left out while they are unreachable, and last until they are ready', () =>
+    withFakeTime(async () => {
+      const { replicas, answerProbe, twoTurns } = probedReplicas();
+      replicas.markUnreachable('a');
+      expect(twoTurns()).to.deep.equal([['b'], ['b']]);
+      await answerProbe('unreachable');
+      expect(twoTurns()).to.deep.equal([['b'], ['b']]);
+      await answerProbe('unready');
+      expect(twoTurns()).to.deep.equal(lastA);
+      await answerProbe('ready');
+      expect(twoTurns()).to.have.deep.members(eachFirst);
+    }));
 
   it('make the service ready when one of them is ready', async () => {
     const health = (status: number) =>

@@ -1,3 +1,4 @@
+import { propertyRuns } from '@ordermill/testbed/unit';
 import { expect } from 'chai';
 import fc from 'fast-check';
 import { InMemorySystem } from './support/in-memory-system.js';
@@ -56,7 +57,7 @@ describe('lifecycle, with messages in any order and any number of times', () => 
           await run(system, choices, () => Promise.resolve());
           expect(outcome(system, id)).to.deep.equal(end);
         }),
-        { numRuns: 100, seed: 1 },
+        { numRuns: propertyRuns(100), seed: 1 },
       ),
     );
 
@@ -82,7 +83,7 @@ describe('lifecycle, with messages in any order and any number of times', () => 
           ['declined', 0],
         ]);
       }),
-      { numRuns: 200, seed: 1 },
+      { numRuns: propertyRuns(200), seed: 1 },
     ));
 
   it('a voucher has one winner among orders at once, and comes back when the winner is cancelled', () =>
@@ -117,13 +118,13 @@ describe('lifecycle, with messages in any order and any number of times', () => 
         });
         for (const order of cancelled) if (order?.id !== ids[victim]) expect(order?.cancelReason).to.equal('voucher_rejected');
       }),
-      { numRuns: 200, seed: 1 },
+      { numRuns: propertyRuns(200), seed: 1 },
     ));
 });
 
 describe('refunds and disputes, with messages in any order and any number of times', () => {
   const idle = (): Promise<void> => Promise.resolve();
-  const seeded = { numRuns: 100, seed: 1 };
+  const seeded = { numRuns: propertyRuns(100), seed: 1 };
   const paid = { userId: 'ada', amount: '150.00', currency: 'EUR' };
 
   it('a full refund at any step leaves no earned voucher, and returns the used one once', () =>

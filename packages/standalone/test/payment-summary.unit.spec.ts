@@ -9,6 +9,7 @@ import {
   type ReportedDispute,
   type ReportedRefund,
 } from '@ordermill/payment-core';
+import { propertyRuns } from '@ordermill/testbed/unit';
 import { expect } from 'chai';
 import fc from 'fast-check';
 
@@ -204,7 +205,7 @@ const expectAgreement = (starts: readonly (readonly PaymentCommand[])[], actions
       expect(seenByOrder(history)).to.deep.equal(seenByPayment(history));
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  fc.assert(property, { seed: 1, numRuns: propertyRuns(300) });
 };
 
 describe("the order's summary of a payment", () => {

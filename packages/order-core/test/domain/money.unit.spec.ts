@@ -1,5 +1,6 @@
 import { catalog, type LineQuantity } from '@ordermill/contracts';
 import { DomainError, formatMoney } from '@ordermill/kernel';
+import { propertyRuns } from '@ordermill/testbed/unit';
 import { expect } from 'chai';
 import fc from 'fast-check';
 import { sumOf } from '../../src/domain/shares.js';
@@ -157,7 +158,7 @@ describe('The money of any order', () => {
         expect(Math.abs((net[index] ?? 0) - exact)).to.be.below(roundings);
       }
     });
-    fc.assert(property, { seed: 44, numRuns: 300 });
+    fc.assert(property, { seed: 44, numRuns: propertyRuns(300) });
   });
 
   it('leaves goods their full price if the only discounts fit on postage and fees', () => {
@@ -169,7 +170,7 @@ describe('The money of any order', () => {
       const paidForGoods = items.filter(({ kind }) => kind === 'goods').map(({ netAmount }) => minorOf(netAmount));
       expect(paidForGoods).to.deep.equal(lines.filter(({ kind }) => kind === 'goods').map(({ gross }) => gross));
     });
-    fc.assert(property, { seed: 44, numRuns: 100 });
+    fc.assert(property, { seed: 44, numRuns: propertyRuns(100) });
   });
 
   it('keeps counts, status, net amounts and `kept` consistent after every step', () => {
@@ -222,6 +223,6 @@ describe('The money of any order', () => {
       expect(minorOf(refunds.at(-1)?.kept)).to.equal(basket.charge - sumOf(owed));
       expect(refunds.map(({ noGoodsLeft }) => noGoodsLeft).indexOf(true)).to.equal(refunds.length - 1);
     });
-    fc.assert(property, { seed: 44, numRuns: 150 });
+    fc.assert(property, { seed: 44, numRuns: propertyRuns(150) });
   });
 });

@@ -1,4 +1,5 @@
 import type { EventBus } from '@ordermill/eventing/event-sourcing';
+import { withFakeTime } from '@ordermill/testbed/unit';
 import { expect } from 'chai';
 import { EventBusQueues } from '../../../src/adapters/queues/event-bus-queues.js';
 
@@ -23,18 +24,20 @@ describe('EventBusQueues', () => {
     expect(await queues.capacity('order', signal)).to.equal(300);
   });
 
-  it('waits until the queue is short, and returns 0 after a timeout', async () => {
-    expect(await queuesWith([400, 350, 50]).capacity('voucher', signal)).to.equal(350);
-    expect(await queuesWith([400]).capacity('voucher', signal)).to.equal(0);
-  });
+  it('waits until the queue is short, and returns 0 after a timeout', () =>
+    withFakeTime(async () => {
+      expect(await queuesWith([400, 350, 50]).capacity('voucher', signal)).to.equal(350);
+      expect(await queuesWith([400]).capacity('voucher', signal)).to.equal(0);
+    }));
 
-  it('pauses after many events, even if the queues are empty', async () => {
-    const queues = queuesWith([0]);
-    const began = performance.now();
-    for (let index = 0; index < 600; index += 1) await queues.send('voucher', event, false);
-    expect(await queues.capacity('order', signal)).to.equal(400);
-    expect(performance.now() - began).to.be.greaterThan(200);
-  });
+  it('pauses after many events, even if the queues are empty', () =>
+    withFakeTime(async () => {
+      const queues = queuesWith([0]);
+      const began = performance.now();
+      for (let index = 0; index < 600; index += 1) await queues.send('voucher', event, false);
+      expect(await queues.capacity('order', signal)).to.equal(400);
+      expect(performance.now() - began).to.be.greaterThan(200);
+    }));
 
   it('returns 0 when it is aborted', async () => {
     const queues = queuesWith([0]);

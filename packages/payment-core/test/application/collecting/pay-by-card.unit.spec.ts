@@ -1,5 +1,6 @@
 import { InMemoryStreams } from '@ordermill/eventing/testing';
 import { DomainError, SystemClock } from '@ordermill/kernel';
+import { withFakeTime } from '@ordermill/testbed/unit';
 import { expect } from 'chai';
 import sinon from 'sinon';
 import { ConfirmPayment } from '../../../src/application/collecting/confirm-payment.js';
@@ -68,10 +69,11 @@ describe('Paying an order', () => {
     expect(await paid).to.include({ status: 'confirmed' });
   });
 
-  it('fails in the end when the order stays unknown', async () => {
-    expect(await pay('ada').catch(codeOf)).to.equal('payment_not_found');
-    expect(commits.callCount).to.be.above(1);
-  });
+  it('fails in the end when the order stays unknown', () =>
+    withFakeTime(async () => {
+      expect(await pay('ada').catch(codeOf)).to.equal('payment_not_found');
+      expect(commits.callCount).to.be.above(1);
+    }));
 
   it('fails at once when the order belongs to another user', async () => {
     await request();

@@ -1,6 +1,7 @@
 import type { EventData } from '@ordermill/contracts';
 import { InMemoryStreams } from '@ordermill/eventing/testing';
 import { SystemClock } from '@ordermill/kernel';
+import { propertyRuns } from '@ordermill/testbed/unit';
 import { expect } from 'chai';
 import {
   type GatewayRefund,
@@ -336,7 +337,7 @@ describe('CarryOutRefunds', () => {
       expect(gateway.returned).to.equal(100);
       expect(types.filter((type) => type === 'payment.reversed')).to.have.length.below(2);
     });
-    await fc.assert(holds, { seed: 19, numRuns: 500 });
+    await fc.assert(holds, { seed: 19, numRuns: propertyRuns(500) });
   }).timeout(60_000);
 
   it('announces the refund of a bank transfer only when an admin has returned the money, whatever happened before', async () => {
@@ -363,6 +364,6 @@ describe('CarryOutRefunds', () => {
       expect(gateway.refunds).to.deep.equal([]);
       expect(types).not.to.include('payment.refund-failed');
     });
-    await fc.assert(holds, { seed: 19, numRuns: 100 });
+    await fc.assert(holds, { seed: 19, numRuns: propertyRuns(100) });
   });
 });

@@ -1,7 +1,9 @@
 import { randomUUID } from 'node:crypto';
+import { ClientRequest } from 'node:http';
 import { inspect } from 'node:util';
 import { SystemClock } from '@ordermill/kernel';
 import { expect } from 'chai';
+import sinon from 'sinon';
 import { fromStripeAmount, stripeAmount } from '../../../../src/adapters/gateways/stripe/amounts.js';
 import { stripeClient, StripeGateway } from '../../../../src/adapters/gateways/stripe/gateway.js';
 import { Card } from '../../../../src/domain/collecting/card.js';
@@ -39,10 +41,21 @@ describe('StripeGateway', () => {
   let gateway: StripeGateway;
   let stripe: FakeStripe;
 
-  const createGateway = () =>
-    new StripeGateway(stripeClient({ secretKey, url: stripe.url, timeoutMs: 1_000 }), new SystemClock(), {
-      methods: ['card', 'sepa_debit'],
-    });
+  const createGateway = (options: { readonly timeoutMs?: number } = {}) => {
+    const client = stripeClient({ secretKey, url: stripe.url, ...options });
+    // Stripe's library repeats a request once if its connection breaks, by default after half a second.
+    client.getInitialNetworkRetryDelay = () => 0;
+    return new StripeGateway(client, new SystemClock(), { methods: ['card', 'sepa_debit'] });
+  };
+
+  /** Lets a request of `call` hang, and then fires its timeout. A short real timeout could hit another request on a busy machine. */
+  const errorAfterHang = async (request: RegExp, when: 'before' | 'after', call: () => Promise<unknown>): Promise<unknown> => {
+    const timeouts = sinon.spy(ClientRequest.prototype, 'setTimeout');
+    const timedOut = stripe.hangNext(request, when).then(() => (timeouts.lastCall.thisValue as ClientRequest).emit('timeout'));
+    const [error] = await Promise.all([errorOf(call()), timedOut]).finally(() => timeouts.restore());
+    return error;
+  };
+
   const chargesOf = (orderId: string): readonly string[] => stripe.objects.chargesFor(orderId).map(inEuros);
   const refundsOf = (reference: string): readonly string[] =>
     [...stripe.objects.refunds.values()]
@@ -111,12 +124,18 @@ describe('StripeGateway', () => {
     expect((await gateway.report(capture)).disputes[0]).to.include({ status: 'lost', amount: '20.00', returned: '6.00' });
   });
 
+  it('gives up on a request that gets no answer within its timeout', async () => {
+    stripe.failNext(/payment_intents$/, 'before', 'hang');
+    const error = await errorOf(createGateway({ timeoutMs: 20 }).charge(newCharge(), card()));
+    expect(error).to.include({ kind: 'unavailable' });
+  });
+
   for (const step of ['payment_intents', 'payment_methods', 'confirm'])
     for (const when of ['before', 'after'] as const)
       it(`finds out the outcome of a charge, and never charges it later, when ${step} hangs ${when} it is carried out`, async () => {
         const charge = newCharge();
-        stripe.failNext(new RegExp(`^POST .*${step}$`), when, 'hang');
-        expect(await errorOf(gateway.charge(charge, card()))).to.include({ kind: 'unavailable' });
+        const error = await errorAfterHang(new RegExp(`^POST .*${step}$`), when, () => gateway.charge(charge, card()));
+        expect(error).to.include({ kind: 'unavailable' });
         const outcome = await gateway.resolve(charge);
         const isCharged = step === 'confirm' && when === 'after';
         expect(outcome.status).to.equal(isCharged ? 'captured' : 'declined');
@@ -158,8 +177,7 @@ describe('StripeGateway', () => {
 
   it('finds out why the bank declined a card', async () => {
     const charge = newCharge();
-    stripe.failNext(/confirm$/, 'after', 'hang');
-    await errorOf(gateway.charge(charge, card('4000000000009995')));
+    await errorAfterHang(/confirm$/, 'after', () => gateway.charge(charge, card('4000000000009995')));
     expect(await gateway.resolve(charge)).to.deep.equal({ status: 'declined', code: 'insufficient_funds' });
   });
 
@@ -167,8 +185,7 @@ describe('StripeGateway', () => {
     const errors = [await errorOf(gateway.charge(newCharge(), card('4111111111111111')))];
     stripe.failNext(/payment_methods$/, 'before', 'disconnect');
     errors.push(await errorOf(gateway.charge(newCharge(), card())));
-    stripe.failNext(/confirm$/, 'before', 'hang');
-    errors.push(await errorOf(gateway.charge(newCharge(), card())));
+    errors.push(await errorAfterHang(/confirm$/, 'before', () => gateway.charge(newCharge(), card())));
     const texts = errors.map((error) => inspect(error, { depth: null, showHidden: true }));
     expect(texts[0]).to.match(/StripeCardError 402/);
     for (const text of texts) expect(text).to.not.match(/4111111111111111|4242424242424242|(?<![\w.-])0987(?![\w-])/);
