@@ -15,8 +15,19 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  # Together, these jobs run what .ci/run runs.
+  # Together, check and test run what .ci/run runs.
+  check:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+      - run: npm run check
+
   test:
+    needs: check
     name: ${{ matrix.command }}
     runs-on: ubuntu-24.04
     timeout-minutes: 60

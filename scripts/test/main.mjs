@@ -29,9 +29,12 @@ const tool = (name, path, ...args) => ({
 // Imported late, because it needs packages that bootstrap installs.
 const specs = (level, options) => async (selection) => (await import('./specs.mjs')).specJobs(level, selection, options);
 
+const usual = ['unit', 'int', 'e2e'];
+const checks = ['format', 'lint', 'boundaries', 'types'];
+
 const taggedLong = async (selection) => {
   const jobs = [];
-  for (const level of ['unit', 'int', 'e2e']) jobs.push(...(await specs(level, { isTagged: true })(selection)));
+  for (const level of ['check', ...usual]) jobs.push(...(await specs(level, { isTagged: true })(selection)));
   return jobs;
 };
 
@@ -45,23 +48,27 @@ const steps = {
     tool('types', nativeCompiler, '-p', 'scripts'),
     tool('types own-shop', nativeCompiler, '-p', 'examples/own-shop', '--noEmit'),
   ],
+  check: specs('check'),
   unit: specs('unit'),
   int: specs('int'),
   e2e: specs('e2e'),
   long: specs('long'),
   '@long': taggedLong,
+  properties: async (selection) => (await import('./specs.mjs')).propertyJobs(selection),
   release: specs('long', { isTagged: true }),
   versions: specs('versions'),
 };
-const usual = ['format', 'lint', 'boundaries', 'types', 'unit', 'int', 'e2e'];
 
-const usage = `Checks and tests everything, or only the named steps:
+const usage = `Runs the quick tests, or only the named steps:
 
   ${usual.join(' ')}
 
 These steps run only when they are named:
 
-  long       the files *.long.spec.ts, the tests with @long in their title, and knip. npm run test:long does the same
+  check      the files *.check.spec.ts, and the steps ${checks.join(', ')}. npm run check does the same
+  long       the files *.long.spec.ts, the folders and the tests with @long that npm test leaves out, and the steps
+             properties and knip. npm run test:long does the same
+  properties the unit specs whose property tests npm test shortens, with all their runs
   release    the tests with @release in their title
   knip       unused files, exports and dependencies
   versions   the library's specs on other versions of PostgreSQL, RabbitMQ and Node, which micromamba downloads
@@ -112,12 +119,14 @@ const readArguments = () => {
   }
 };
 
-/** With files, --package or --grep, only specs run. `long` includes the tests tagged @long, and without those options `knip`. */
+/** With files, --package or --grep, only specs run. Without those options, `check` and `long` include further steps. */
 const stepsFor = (named, isNarrowed) => {
   if (named.length === 0) return isNarrowed ? levels : usual;
   const names = new Set(named);
   if (names.has('long')) names.add('@long');
-  if (names.has('long') && !isNarrowed) names.add('knip');
+  if (isNarrowed) return [...names];
+  if (names.has('long')) names.add('properties').add('knip');
+  if (names.has('check')) for (const name of checks) names.add(name);
   return [...names];
 };
 

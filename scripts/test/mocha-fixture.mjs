@@ -9,7 +9,7 @@ import { bootstrap } from '../build/bootstrap.mjs';
 import { fail } from '../shared/checkout.mjs';
 import { environment } from '../shared/environment.mjs';
 import { forgetShopSettings } from '../shared/shop-settings.mjs';
-import { compiledPathOf, hasTaggedTests, levelOf, sourceOf, tagOf } from './selection.mjs';
+import { compiledPathOf, hasTaggedTests, levelOf, needsServers, sourceOf, tagOf } from './selection.mjs';
 
 const UNIT_TIMEOUT_MS = 20_000;
 
@@ -51,7 +51,7 @@ process.on('unhandledRejection', (reason) => {
 let stopPostgres;
 
 /**
- * Starts PostgreSQL unless all specs are unit specs. The first test that needs RabbitMQ or a browser starts it.
+ * Starts PostgreSQL unless all specs are unit specs or checks. The first test that needs RabbitMQ or a browser starts it.
  * @type {(this: Mocha.Runner) => Promise<void>}
  */
 export const mochaGlobalSetup = async function () {
@@ -86,13 +86,13 @@ const checkTags = (suite) => {
 const isOfUnitSpec = ({ file = '' }) => levelOf(file) === 'unit';
 
 /**
- * Whether a test that `--grep` selects is not from a unit spec. Tests outside a `describe` belong to the root suite, which all specs share.
+ * Whether a test that `--grep` selects needs servers. Tests outside a `describe` belong to the root suite, which all specs share.
  * @type {(runner: Mocha.Runner) => boolean}
  */
 const needsPostgres = (runner) => {
   const others = new Mocha.Suite('');
   runner.suite.eachTest((test) => {
-    if (!isOfUnitSpec(test)) others.tests.push(test);
+    if (needsServers(levelOf(test.file ?? ''))) others.tests.push(test);
   });
   return runner.grepTotal(others) > 0;
 };

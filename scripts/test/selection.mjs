@@ -61,7 +61,10 @@ const leaveOutLong = (specs) => {
   return quick;
 };
 
-export const levels = ['unit', 'int', 'e2e', 'long'];
+export const levels = ['check', 'unit', 'int', 'e2e', 'long'];
+
+/** @type {(level: string | undefined) => boolean} */
+export const needsServers = (level) => level !== 'check' && level !== 'unit';
 
 /**
  * The tag that moves a test of this level to the next slower step, if its title or the title of one of its suites has it.
@@ -74,6 +77,12 @@ export const tagOf = (level) => (level === 'long' ? '@release' : '@long');
  * @type {(spec: string) => boolean}
  */
 export const hasTaggedTests = (spec) => readFileSync(spec, 'utf8').includes(tagOf(levelOf(spec)));
+
+/**
+ * Whether a spec has property tests that `npm test` shortens.
+ * @type {(spec: string) => boolean}
+ */
+export const hasShortenedProperties = (spec) => readFileSync(spec, 'utf8').includes('propertyRuns(');
 
 /**
  * The level that the name of a spec or of its compiled file gives, such as `long` for `orders.long.spec.ts`.

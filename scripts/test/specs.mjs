@@ -1,10 +1,21 @@
 import { statSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { canStartRabbitmq, startRabbitmq, startTestPostgres } from '@ordermill/testbed';
 import { root } from '../shared/checkout.mjs';
 import { run } from '../shared/processes.mjs';
-import { compiledPathOf, hasTaggedTests, levelOf, tagOf, titleOptions } from './selection.mjs';
+import {
+  compiledPathOf,
+  hasShortenedProperties,
+  hasTaggedTests,
+  levelOf,
+  needsServers,
+  tagOf,
+  titleOptions,
+} from './selection.mjs';
 import { otherVersions, provideOtherVersions, runsOnOtherVersions } from './versions.mjs';
+
+/** @typedef {{ specs: string[], namedSpecs: string[], grep?: string, isNarrowed: boolean }} Selection */
 
 const JOB_TIMEOUT_MS = 3_600_000;
 const EXIT_TIMEOUT_MS = 20_000;
@@ -14,11 +25,11 @@ const reporter = join(root, 'scripts/test/mocha-reporter.mjs');
 
 /**
  * Specs of one group share a process, and so its loaded modules and the systems that it starts. All unit specs are one group, and so are
- * the int specs of a package. The library has too many for that; like e2e and long specs, they are grouped by their folder below `test`.
+ * the checks, and the int specs of a package. The library has too many for that; like e2e and long specs, they are grouped by their folder below `test`.
  * @type {(level: string, path: string[]) => string}
  */
 const groupOf = (level, [name, _test, folder, ...rest]) => {
-  if (level === 'unit') return 'unit';
+  if (!needsServers(level)) return level;
   if (rest.length === 0 || (level === 'int' && name !== 'eventing')) return name;
   return `${name}/${folder}`;
 };
@@ -50,9 +61,16 @@ const brokerFor = async ({ level, group, needsBroker }, server) => {
 };
 
 /** The Node.js and the environment of a job. */
-const setupFor = async ({ level, group, needsBroker }, worker) => {
-  const job = { ORDERMILL_TEST_JOB: 'true', TEST_DATABASE_URL: undefined, TEST_AMQP_URL: undefined };
-  if (level === 'unit') return { node: process.execPath, env: { ...process.env, ...job } };
+const setupFor = async ({ level, group, needsBroker, hasFewRuns }, worker) => {
+  const job = {
+    ORDERMILL_TEST_JOB: 'true',
+    TEST_FEW_PROPERTY_RUNS: String(hasFewRuns),
+    TEST_DATABASE_URL: undefined,
+    TEST_AMQP_URL: undefined,
+  };
+  if (!needsServers(level)) return { node: process.execPath, env: { ...process.env, ...job } };
+  // Downloading a server blocks this process, so the jobs that need none start first.
+  await setImmediate();
   const other = level === 'versions' ? provideOtherVersions() : undefined;
   const database = await startTestPostgres(worker, other?.postgres);
   const broker = await brokerFor({ level, group, needsBroker }, other?.rabbitmq);
@@ -60,7 +78,7 @@ const setupFor = async ({ level, group, needsBroker }, worker) => {
   return { node: other?.node ?? process.execPath, env };
 };
 
-const runSpecs = async ({ files, filter }, { node, env }, stdio) => {
+const runSpecs = async ({ files, filter, mayBeEmpty }, { node, env }, stdio) => {
   const only = process.env.CI === 'true' ? ['--forbid-only'] : [];
   /** @type {{ passed: number, failed: number, skipped: number } | undefined} */
   let seen;
@@ -81,11 +99,16 @@ const runSpecs = async ({ files, filter }, { node, env }, stdio) => {
   if (left) return { ...seen, ok: false, detail: 'the tests have ended, but an open handle keeps the process alive' };
   if (!seen) return { ok: false, detail: `mocha ended without a result (${outcome})` };
   const { passed, failed, skipped } = seen;
+  if (passed + failed + skipped === 0 && !mayBeEmpty)
+    return {
+      ok: false,
+      detail: 'no test ran. If all tests of this job are tagged, list it in deferredJobs of scripts/test/specs.mjs',
+    };
   return { ...seen, ok: outcome === 0, detail: `${passed} passed, ${failed} failed, ${skipped} skipped` };
 };
 
 /** Rough estimates, to start the slowest jobs first. */
-const msPerByte = { unit: 0.1, int: 1, e2e: 3, long: 3, versions: 1 };
+const msPerByte = { check: 1, unit: 0.1, int: 1, e2e: 3, long: 3, versions: 1 };
 
 /** The seconds that the slowest jobs take on two cores, which the size of their specs does not show. */
 const slowJobs = new Map([
@@ -112,6 +135,31 @@ const slowJobs = new Map([
   ['int eventing/clients @long', 70],
 ]);
 
+/**
+ * These jobs belong to the next slower step, as if all their tests were tagged. That keeps `npm test` short enough for a first visit. A run
+ * that names a package, a folder or a spec ignores this list.
+ */
+const deferredJobs = new Set([
+  'int eventing/clients',
+  'int eventing/cron',
+  'int eventing/jobs',
+  'int eventing/queue',
+  'int eventing/runtime',
+  'int eventing/sagas',
+  'int nest',
+  'int console',
+  'int gateway',
+  'int operations',
+  'int service-kit',
+  'int standalone',
+  'int testbed',
+  'e2e chaos',
+  'e2e portal/browser',
+  'e2e standalone/contract',
+  'long bench',
+  'long chaos/library',
+]);
+
 /** These jobs run whole systems of many processes, so only one of them runs per two cores. */
 const heavyJobs = new Set([
   'long bench',
@@ -130,7 +178,7 @@ const containersJob = 'long testbed/containers';
 
 /**
  * Mocha's options that choose the tests of a job. Tags do not apply to specs that were named, to `--grep`, or on other versions.
- * @type {(level: string, files: string[], selection: { grep?: string, namedSpecs: string[] }, isTagged: boolean) => string[]}
+ * @type {(level: string, files: string[], selection: Selection, isTagged: boolean) => string[]}
  */
 const filterFor = (level, files, { grep, namedSpecs }, isTagged) => {
   const isWhole = level === 'versions' || grep !== undefined || files.some((file) => namedSpecs.includes(file));
@@ -139,37 +187,72 @@ const filterFor = (level, files, { grep, namedSpecs }, isTagged) => {
 };
 
 /**
- * The jobs of a level. `weight` estimates their duration in seconds. With `isTagged`, they run only the tests that a tag has moved to the
- * next slower step, and otherwise only the others.
+ * The specs of a level, by the name of their group.
+ * @type {(level: string, specs: string[]) => Map<string, string[]>}
  */
-export const specJobs = (level, selection, { isTagged = false } = {}) => {
-  const { grep, isNarrowed, namedSpecs } = selection;
-  const specs = isTagged ? selection.specs.filter((spec) => hasTaggedTests(spec) && !namedSpecs.includes(spec)) : selection.specs;
-  if (level === 'versions') console.log(`ordermill: the step "versions" runs on ${otherVersions}`);
+const groupSpecs = (level, specs) => {
   const groups = new Map();
   for (const file of specs.filter((spec) => (level === 'versions' ? runsOnOtherVersions(spec) : levelOf(spec) === level))) {
     const name = groupOf(level, relative(join(root, 'packages'), file).split(sep));
     groups.set(name, [...(groups.get(name) ?? []), file]);
   }
-  const countBytes = (files) => files.reduce((sum, file) => sum + statSync(file).size, 0);
   // Suites of one folder follow each other, because they may share a system.
   for (const files of groups.values())
     files.sort((a, b) => (dirname(a) === dirname(b) ? Number(a > b) * 2 - 1 : Number(dirname(a) > dirname(b)) * 2 - 1));
+  return groups;
+};
+
+/** @type {(files: string[]) => number} */
+const countBytes = (files) => files.reduce((sum, file) => sum + statSync(file).size, 0);
+
+/**
+ * The specs of a group that a step runs, and Mocha's options that choose among their tests.
+ * @type {(job: { name: string, level: string, specs: string[] }, selection: Selection, isTagged: boolean) => { files: string[], filter: string[] }}
+ */
+const chooseTests = ({ name, level, specs }, selection, isTagged) => {
+  if (deferredJobs.has(name) && !selection.isNarrowed) return { files: isTagged ? specs : [], filter: [] };
+  const files = isTagged ? specs.filter((spec) => hasTaggedTests(spec) && !selection.namedSpecs.includes(spec)) : specs;
+  return { files, filter: filterFor(level, files, selection, isTagged) };
+};
+
+/**
+ * The jobs of a level. `weight` estimates their duration in seconds. With `isTagged`, they run only the tests that a tag or `deferredJobs`
+ * has moved to the next slower step, and otherwise only the others.
+ */
+export const specJobs = (level, selection, { isTagged = false } = {}) => {
+  const { grep, isNarrowed } = selection;
+  if (level === 'versions') console.log(`ordermill: the step "versions" runs on ${otherVersions}`);
+  const groups = groupSpecs(level, selection.specs);
   // A narrowed run may need no broker, so its jobs start one on demand. Most jobs of the library do need one.
   const libraryJobs = [...groups.keys()].filter((name) => name.startsWith('eventing/'));
   const needsBroker = !isNarrowed || (grep === undefined && libraryJobs.length > 2);
-  return [...groups].map(([group, files]) => {
+  const hasFewRuns = level === 'unit' && !isNarrowed && !isTagged;
+  return [...groups].flatMap(([group, specs]) => {
     const untagged = group === level ? group : `${level} ${group}`;
     const name = isTagged ? `${untagged} ${tagOf(level)}` : untagged;
+    const { files, filter } = chooseTests({ name: untagged, level, specs }, selection, isTagged);
+    if (files.length === 0) return [];
     return {
       name,
+      files,
+      filter,
       weight: slowJobs.get(name) ?? (countBytes(files) * msPerByte[level]) / 1_000,
       isHeavy: heavyJobs.has(untagged),
       runsAlone: untagged === containersJob,
       run: async (worker, stdio) => {
-        const setup = await setupFor({ level, group, needsBroker }, worker);
-        return runSpecs({ files, filter: filterFor(level, files, selection, isTagged) }, setup, stdio);
+        const setup = await setupFor({ level, group, needsBroker, hasFewRuns }, worker);
+        return runSpecs({ files, filter, mayBeEmpty: isNarrowed }, setup, stdio);
       },
     };
   });
+};
+
+/**
+ * Repeats the unit specs whose property tests `npm test` shortens. A narrowed selection gives them all their runs.
+ * @type {(selection: Selection) => object[]}
+ */
+export const propertyJobs = (selection) => {
+  const specs = selection.specs.filter(hasShortenedProperties);
+  const [job] = specJobs('unit', { ...selection, specs, isNarrowed: true });
+  return job ? [{ ...job, name: 'properties' }] : [];
 };

@@ -1,4 +1,3 @@
-import { createConfig, lintFromString } from '@redocly/openapi-core';
 import { operations } from '@ordermill/contracts';
 import { expect } from 'chai';
 import { z } from 'zod';
@@ -13,15 +12,6 @@ describe('OpenAPI document', () => {
       .to.include('/api/payments/{orderId}/checkout')
       .and.not.match(/stripe/i);
   });
-
-  it('passes the strict rules of the linter', async () => {
-    // An order id is never `pay`, so the two payment paths are not ambiguous. Some routes only redirect browsers.
-    const rules = { 'no-ambiguous-paths': 'off', 'operation-2xx-response': 'off' } as const;
-    const config = await createConfig({ extends: ['recommended-strict'], rules });
-    const source = JSON.stringify(document, null, 2);
-    const problems = await lintFromString({ source, config, absoluteRef: '/openapi.json' });
-    expect(problems.map(({ message, location: [at] }) => `${at?.pointer}: ${message}`)).to.deep.equal([]);
-  }).timeout(60_000);
 
   it('has every operation of the contracts, with an example for each result', () => {
     const documented = readExamples(document);

@@ -14,7 +14,7 @@ const statusOf = ({ leadsTo }: RequestExample): number => (typeof leadsTo === 'n
 
 const isElsewhere = ({ onlyWith }: Operation): boolean => onlyWith === 'AUTH_MODE=oidc' || onlyWith === 'PAYMENT_GATEWAY=stripe';
 
-describe('The documented API @long', () => {
+describe('The documented API', () => {
   const urls = { here: '', elsewhere: '', limited: '' };
   let document: ServedDocument;
   let ready: ReturnType<typeof exampleDataIn>;

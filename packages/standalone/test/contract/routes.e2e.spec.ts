@@ -14,7 +14,7 @@ import { theShop } from './support/shop.js';
 // The documents themselves, and the page that shows them.
 const isOfDocuments = (route: string): boolean => /^GET \/(?:docs|openapi\.json|asyncapi\.json)(?:\/|$)/.test(route);
 
-describe('The routes of the system @long', () => {
+describe('The routes of the system', () => {
   /** Creates all services, the operations API and the gateway, as the standalone does. */
   const compose = async (databaseUrl: string, env: Environment): Promise<void> => {
     const log = createLogger('silent');

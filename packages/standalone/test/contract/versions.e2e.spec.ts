@@ -4,7 +4,7 @@ import { clientOf } from '../support/client.js';
 import { send, tokens } from './support/send.js';
 import { theShop } from './support/shop.js';
 
-describe('The versions of an order @long', () => {
+describe('The versions of an order', () => {
   let url: string;
 
   before(async () => {

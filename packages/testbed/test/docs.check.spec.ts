@@ -131,5 +131,5 @@ describe('The documentation', () => {
   });
 
   it('shows the events and the reference as the code defines them', () =>
-    promisify(execFile)(process.execPath, [join(root, 'scripts/docs/main.mjs'), '--check'])).timeout(120_000);
+    promisify(execFile)(process.execPath, [join(root, 'scripts/docs/main.mjs'), '--check']));
 });

@@ -1,0 +1,45 @@
+import { expect } from 'chai';
+
+interface Job {
+  readonly files: readonly string[];
+  readonly filter: readonly string[];
+}
+
+const importScript = (name: string) => import(new URL(`../../../../../scripts/test/${name}.mjs`, import.meta.url).href);
+const { findSpecs, hasTaggedTests, levelOf, levels, tagOf } = await importScript('selection');
+const { propertyJobs, specJobs } = await importScript('specs');
+
+/** Whether a job runs a test with this title. Its filter is empty, or `--fgrep TAG`, perhaps with `--invert`. */
+const runs = ({ files, filter }: Job, spec: string, title: string): boolean => {
+  const [, tag = ''] = filter;
+  if (!files.includes(spec)) return false;
+  return filter.includes('--invert') ? !title.includes(tag) : title.includes(tag);
+};
+
+describe('The steps of the tests', () => {
+  const specs: string[] = findSpecs([], { withLong: true });
+  const selection = { specs, namedSpecs: [], isNarrowed: false };
+
+  it('run each test once', () => {
+    const jobs: Job[] = [];
+    for (const level of levels) jobs.push(...specJobs(level, selection), ...specJobs(level, selection, { isTagged: true }));
+    expect(specs.map(levelOf)).to.include.members(levels);
+    for (const spec of specs) {
+      const titles = hasTaggedTests(spec) ? ['a test', `a test ${tagOf(levelOf(spec))}`] : ['a test'];
+      for (const title of titles) {
+        const running = jobs.filter((job) => runs(job, spec, title));
+        expect(running, `${spec}: ${title}`).to.have.length(1);
+      }
+    }
+  });
+
+  it('leave only tagged specs to test:release, which CI does not run', () => {
+    const jobs: Job[] = specJobs('long', selection, { isTagged: true });
+    expect(jobs.flatMap(({ files }) => files).filter((spec) => !hasTaggedTests(spec))).to.deep.equal([]);
+  });
+
+  it('repeat the specs with shortened property tests', () => {
+    const [job]: Job[] = propertyJobs(selection);
+    expect(job?.files.join()).to.contain('standalone/test/lifecycle.unit.spec.ts');
+  });
+});
