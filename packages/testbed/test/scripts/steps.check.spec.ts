@@ -5,9 +5,19 @@ interface Job {
   readonly filter: readonly string[];
 }
 
-const importScript = (name: string) => import(new URL(`../../../../../scripts/test/${name}.mjs`, import.meta.url).href);
-const { findSpecs, hasTaggedTests, levelOf, levels, tagOf } = await importScript('selection');
-const { propertyJobs, specJobs } = await importScript('specs');
+const importScript = (name: string): Promise<unknown> =>
+  import(new URL(`../../../../../scripts/test/${name}.mjs`, import.meta.url).href);
+const { findSpecs, hasTaggedTests, levelOf, levels, tagOf } = (await importScript('selection')) as {
+  findSpecs: (paths: string[], options: object) => string[];
+  hasTaggedTests: (spec: string) => boolean;
+  levelOf: (spec: string) => string;
+  levels: string[];
+  tagOf: (level: string) => string;
+};
+const { propertyJobs, specJobs } = (await importScript('specs')) as {
+  propertyJobs: (selection: object) => Job[];
+  specJobs: (level: string, selection: object, options?: object) => Job[];
+};
 
 /** Whether a job runs a test with this title. Its filter is empty, or `--fgrep TAG`, perhaps with `--invert`. */
 const runs = ({ files, filter }: Job, spec: string, title: string): boolean => {
@@ -17,7 +27,7 @@ const runs = ({ files, filter }: Job, spec: string, title: string): boolean => {
 };
 
 describe('The steps of the tests', () => {
-  const specs: string[] = findSpecs([], { withLong: true });
+  const specs = findSpecs([], { withLong: true });
   const selection = { specs, namedSpecs: [], isNarrowed: false };
 
   it('run each test once', () => {
@@ -34,12 +44,12 @@ describe('The steps of the tests', () => {
   });
 
   it('leave only tagged specs to test:release, which CI does not run', () => {
-    const jobs: Job[] = specJobs('long', selection, { isTagged: true });
+    const jobs = specJobs('long', selection, { isTagged: true });
     expect(jobs.flatMap(({ files }) => files).filter((spec) => !hasTaggedTests(spec))).to.deep.equal([]);
   });
 
   it('repeat the specs with shortened property tests', () => {
-    const [job]: Job[] = propertyJobs(selection);
+    const [job] = propertyJobs(selection);
     expect(job?.files.join()).to.contain('standalone/test/lifecycle.unit.spec.ts');
   });
 });
