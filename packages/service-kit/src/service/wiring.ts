@@ -98,12 +98,15 @@ const buildContainer = (bindings: Bindings, guard: Guard): Container => {
     };
     container.bind(idOf(token)).toResolvedValue(createGuarded, needs.map(idOf));
   }
-  try {
-    for (const [token, { isEager }] of bindings) if (isEager) container.get(idOf(token));
-  } finally {
-    // If a constructor throws because it lacks a dependency, only the warning names the cause.
-    for (const message of warnings) container.get(idOf(Warnings)).warn(message);
+  for (const [token, { isEager, name }] of bindings) {
+    try {
+      if (isEager) container.get(idOf(token));
+    } catch (error) {
+      // The service may never use this class. If it does, `get` throws the error again.
+      warnings.push(`${name} could not be created at the start: ${String(error)}`);
+    }
   }
+  for (const message of warnings) container.get(idOf(Warnings)).warn(message);
   return container;
 };
 

@@ -28,7 +28,8 @@ class Unbound extends Stock {}
 const stock = new Stock();
 const advice = 'value(Port, container.get(Adapter))';
 
-const start = (wire: (wiring: Wiring) => void, warnings: string[] = []) => {
+const start = (wire: (wiring: Wiring) => void) => {
+  const warnings: string[] = [];
   const withStock = (wiring: Wiring): void => {
     wire(wiring);
     wiring.value(Stock, stock);
@@ -119,7 +120,7 @@ describe("Inversify's decorators", () => {
     expect(warnings.join()).to.contain('keeps its default instead of @inject(Stock) for constructor parameter 1');
   });
 
-  it('name the missing dependency if the constructor fails without it', () => {
+  it('only warn of a constructor that fails without its dependency, until the class is used', () => {
     class Adapter {
       readonly dependency: number;
       constructor(unbound?: Unbound) {
@@ -127,8 +128,9 @@ describe("Inversify's decorators", () => {
       }
     }
     decorate(inject(Unbound), Adapter, 0);
-    const warnings: string[] = [];
-    expect(() => start(({ provide }) => provide(Port, Adapter), warnings)).to.throw(TypeError);
+    const { get, warnings } = start(({ provide }) => provide(Port, Adapter));
+    expect(() => get(Port)).to.throw(TypeError);
+    expect(warnings.join()).to.contain('Adapter could not be created');
     expect(warnings.join()).to.contain('cannot get @inject(Unbound) for constructor parameter 1');
   });
 
