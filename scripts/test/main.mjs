@@ -30,7 +30,7 @@ const tool = (name, path, ...args) => ({
 const specs = (level, options) => async (selection) => (await import('./specs.mjs')).specJobs(level, selection, options);
 
 const usual = ['unit', 'int', 'e2e'];
-const checks = ['format', 'lint', 'boundaries', 'types'];
+const checkTools = ['format', 'lint', 'boundaries', 'types'];
 
 const taggedLong = async (selection) => {
   const jobs = [];
@@ -63,9 +63,10 @@ const usage = `Runs the quick tests, or only the named steps:
 
   ${usual.join(' ')}
 
+Some folders of int and e2e specs, such as the browser's, run in the step long, unless you name them, their package or a title.
 These steps run only when they are named:
 
-  check      the files *.check.spec.ts, and the steps ${checks.join(', ')}. npm run check does the same
+  check      the files *.check.spec.ts, and the steps ${checkTools.join(', ')}. npm run check does the same
   long       the files *.long.spec.ts, the folders and the tests with @long that npm test leaves out, and the steps
              properties and knip. npm run test:long does the same
   properties the unit specs whose property tests npm test shortens, with all their runs
@@ -126,7 +127,7 @@ const stepsFor = (named, isNarrowed) => {
   if (names.has('long')) names.add('@long');
   if (isNarrowed) return [...names];
   if (names.has('long')) names.add('properties').add('knip');
-  if (names.has('check')) for (const name of checks) names.add(name);
+  if (names.has('check')) for (const name of checkTools) names.add(name);
   return [...names];
 };
 

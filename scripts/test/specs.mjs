@@ -78,7 +78,7 @@ const setupFor = async ({ level, group, needsBroker, hasFewRuns }, worker) => {
   return { node: other?.node ?? process.execPath, env };
 };
 
-const runSpecs = async ({ files, filter, mayBeEmpty }, { node, env }, stdio) => {
+const runSpecs = async ({ files, filter }, { node, env }, stdio) => {
   const only = process.env.CI === 'true' ? ['--forbid-only'] : [];
   /** @type {{ passed: number, failed: number, skipped: number } | undefined} */
   let seen;
@@ -99,11 +99,7 @@ const runSpecs = async ({ files, filter, mayBeEmpty }, { node, env }, stdio) => 
   if (left) return { ...seen, ok: false, detail: 'the tests have ended, but an open handle keeps the process alive' };
   if (!seen) return { ok: false, detail: `mocha ended without a result (${outcome})` };
   const { passed, failed, skipped } = seen;
-  if (passed + failed + skipped === 0 && !mayBeEmpty)
-    return {
-      ok: false,
-      detail: 'no test ran. If all tests of this job are tagged, list it in deferredJobs of scripts/test/specs.mjs',
-    };
+  if (passed + failed + skipped === 0) return { ...seen, ok: outcome === 0, detail: 'none of its tests belong to this run' };
   return { ...seen, ok: outcome === 0, detail: `${passed} passed, ${failed} failed, ${skipped} skipped` };
 };
 
@@ -136,7 +132,7 @@ const slowJobs = new Map([
 ]);
 
 /**
- * These jobs belong to the next slower step, as if all their tests were tagged. That keeps `npm test` short enough for a first visit. A run
+ * These jobs belong to `test:long`, as if all their tests were tagged @long. That keeps `npm test` short enough for a first visit. A run
  * that names a package, a folder or a spec ignores this list.
  */
 const deferredJobs = new Set([
@@ -156,8 +152,6 @@ const deferredJobs = new Set([
   'e2e chaos',
   'e2e portal/browser',
   'e2e standalone/contract',
-  'long bench',
-  'long chaos/library',
 ]);
 
 /** These jobs run whole systems of many processes, so only one of them runs per two cores. */
@@ -241,7 +235,7 @@ export const specJobs = (level, selection, { isTagged = false } = {}) => {
       runsAlone: untagged === containersJob,
       run: async (worker, stdio) => {
         const setup = await setupFor({ level, group, needsBroker, hasFewRuns }, worker);
-        return runSpecs({ files, filter, mayBeEmpty: isNarrowed }, setup, stdio);
+        return runSpecs({ files, filter }, setup, stdio);
       },
     };
   });

@@ -32,7 +32,8 @@ export const printSummary = (results, tookMs) => {
     verdict = 'Failed';
   }
   console.log(`\n${verdict} after ${formatSeconds(tookMs)}`);
-  console.log(`${count('passed')} passed, ${count('failed')} failed, ${count('skipped')} skipped`);
+  const hasSpecs = results.some(({ passed }) => passed !== undefined);
+  if (hasSpecs) console.log(`${count('passed')} passed, ${count('failed')} failed, ${count('skipped')} skipped`);
 };
 
 /** @type {(results: readonly Result[]) => void} */

@@ -43,9 +43,9 @@ describe('The steps of the tests', () => {
     }
   });
 
-  it('leave only tagged specs to test:release, which CI does not run', () => {
+  it('leave only tagged tests to test:release, which CI does not run', () => {
     const jobs = specJobs('long', selection, { isTagged: true });
-    expect(jobs.flatMap(({ files }) => files).filter((spec) => !hasTaggedTests(spec))).to.deep.equal([]);
+    expect(specs.filter((spec) => jobs.some((job) => runs(job, spec, 'a test')))).to.deep.equal([]);
   });
 
   it('repeat the specs with shortened property tests', () => {
