@@ -146,6 +146,7 @@ describe('HTTP upstream', () => {
       closed = new Promise((resolve) => incoming.socket.once('close', resolve));
       response.writeHead(401).end('no');
     };
+    // The service never closes an idle connection, so only the gateway can.
     const { port } = await gatewayTo([await listening(refusing, { keepAliveTimeout: 0 })]);
     const outgoing = request({ port, path: '/api/orders', method: 'POST' }).on('error', () => undefined);
     outgoing.write('{');

@@ -11,7 +11,7 @@ export const propertyRuns = (all: number): number =>
   process.env['TEST_FEW_PROPERTY_RUNS'] === 'true' ? Math.ceil(all / 10) : all;
 
 const stepMs = 10;
-const maxFakeMs = 60_000;
+const maxFakeMs = 10_000;
 
 /** Runs `work` on a fake clock that advances by itself, so timers take no real time. The clock does not wait for I/O, so `work` must do none. */
 export const withFakeTime = async <Result>(work: () => Promise<Result>): Promise<Result> => {

@@ -126,7 +126,9 @@ describe('StripeGateway', () => {
 
   it('gives up on a request that gets no answer within its timeout', async () => {
     stripe.failNext(/payment_intents$/, 'before', 'hang');
-    const error = await errorOf(createGateway({ timeoutMs: 20 }).charge(newCharge(), card()));
+    const timeouts = sinon.spy(ClientRequest.prototype, 'setTimeout');
+    const error = await errorOf(createGateway({ timeoutMs: 20 }).charge(newCharge(), card())).finally(() => timeouts.restore());
+    expect(timeouts.lastCall.firstArg).to.equal(20);
     expect(error).to.include({ kind: 'unavailable' });
   });
 
