@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { code, codeLike, currency, decimal, orderId, textLike, timestamp, userId } from '../events/fields.js';
+import { paymentFailure } from '../events/payment.js';
 import { personal } from '../events/personal.js';
 import { flag, listQuery, pageOf, text } from '../library/fields.js';
 import { defineOperation, exampleIds } from '../library/operation.js';
@@ -24,6 +25,14 @@ export const paymentAttempt = z.object({
   withdrawnAt: timestamp
     .exactOptional()
     .meta({ description: 'Only for money that an admin recorded by mistake and took back. The attempt is then `declined`.' }),
+  failure: paymentFailure
+    .exactOptional()
+    .meta({
+      description: 'Only for a slow payment that failed, such as a direct debit. `createdAt` is the time of the failure.',
+    }),
+  repaid: decimal
+    .exactOptional()
+    .meta({ description: 'Only for money that an admin recorded after a lost dispute: its amount.' }),
 });
 
 /** The `failureReason` of a refund of money that was received outside the payment gateway. An admin returns it, and records it as paid. */
@@ -69,6 +78,10 @@ export const refund = z.object({
     .nullable()
     .exactOptional()
     .meta({ description: 'The charge that is returned, if it never paid the order: a second payment, or a wrong amount.' }),
+  ofRepayment: z
+    .boolean()
+    .exactOptional()
+    .meta({ description: 'True if it returns money that an admin recorded after a lost dispute, and so is paid by hand.' }),
   provider,
   createdAt: timestamp,
 });
@@ -117,6 +130,21 @@ export const paymentResponse = z.object({
   processingSince: timestamp.exactOptional().meta({
     description: 'Only while the order waits for a payment that the customer has finished, such as a direct debit.',
   }),
+  instructionsUrl: personal(textLike('https://payments.example.org/slips/4711')).exactOptional().meta({
+    description:
+      'Only with `processingSince`, while the customer must still act: the http or https address of a payment slip, or of a page that verifies their account.',
+  }),
+  failure: paymentFailure.extend({ createdAt: timestamp }).exactOptional().meta({
+    description: 'The newest slow payment that failed. Absent while another one is processing, and once the order is paid.',
+  }),
+  repayable: decimal
+    .exactOptional()
+    .meta({
+      description: 'Only for admins, after a lost dispute: the amount that `confirm` records if the customer pays again.',
+    }),
+  refundable: decimal
+    .exactOptional()
+    .meta({ description: 'Only for admins, once the customer has paid again after a lost dispute: what can still be refunded.' }),
   gatewayId: codeLike('pi_3MtwBwLkdIwHu7ix')
     .nullable()
     .exactOptional()

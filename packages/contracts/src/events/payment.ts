@@ -48,6 +48,17 @@ const dispute = payment.extend({
     .meta({ description: 'The part of `amount` that the merchant got back, if a lost dispute was partly won.' }),
 });
 
+/** How a slow payment, such as a direct debit, has failed. A provider's own words may name the customer or their account. */
+export const paymentFailure = z.object({
+  providerReason: personal(textLike('insufficient_funds'), { erasedAs: null })
+    .nullable()
+    .meta({ description: 'The reason that the payment provider gave, if any. Escape it before you show it.' }),
+  expiresAt: timestamp.nullable().meta({
+    description:
+      'The deadline for paying in another way. Only the first failure of an order extends it, so it may have passed. Null if there is none.',
+  }),
+});
+
 export const paymentEvents = {
   'payment.requested': defineEvent(
     'payment.requested',
