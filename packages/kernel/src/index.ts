@@ -1,6 +1,6 @@
 export { causalOrder, type CausalEvent } from './causal-order.js';
 export { DomainError, type ErrorKind, type FieldError, invalidField, isError } from './domain-error.js';
-export { parseInput } from './input.js';
+export { parseInput, requireCustomer } from './input.js';
 export {
   addMoney,
   compareMoney,

@@ -12,6 +12,13 @@ export const parseInput = <Output>(schema: Schema<Output>, value: unknown): Outp
   return parsed.data;
 };
 
+/** The id of the signed-in customer. Throws `unauthenticated` for a visitor, however the caller's own sign-in represents one. */
+export const requireCustomer = (userId: unknown): string => {
+  if (typeof userId === 'string' && userId !== '') return userId;
+  const message = userId ? `The id of the signed-in user must be a string, but its type is ${typeof userId}.` : 'Sign in first.';
+  throw new DomainError('unauthenticated', 'unauthenticated', message);
+};
+
 // The parts of Zod that this file uses. They are written out because the kernel has no dependencies.
 
 interface Schema<Output> {

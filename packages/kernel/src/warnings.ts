@@ -22,7 +22,7 @@ export class UndefinedUserWarning {
     this.hasWarned = true;
     this.warnings.warn(
       `${useCase} was called with ${field}: undefined, which gives access to the data of every customer. ` +
-        `Refuse a request without a user before the call, or leave ${field} out if you mean full access.`,
+        `Use ${useCase}.forCustomer(userId) to act for a customer, or leave ${field} out if you mean full access.`,
     );
   }
 }

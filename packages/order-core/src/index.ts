@@ -2,7 +2,7 @@ export { LiveUpdates } from './adapters/legacy/bindings.js';
 export { GuardedOrderPolicy } from './adapters/policy/guarded-order-policy.js';
 export { timersAfter } from './adapters/postgres/follow-up-timers.js';
 export { PostgresTimeline } from './adapters/postgres/timeline.js';
-export type { CancelOrderInput } from './application/cancel-order.js';
+export type { CancelCustomerOrder, CancelOrderInput } from './application/cancel-order.js';
 export type { ChangeTrackingInput, SendParcelInput, ShipmentInput } from './application/fulfil-order.js';
 export { CancelOrder, FulfilOrder, ManageOrder, PlaceOrder } from './application/legacy/use-cases.js';
 export type {
@@ -20,7 +20,7 @@ export type { PlaceOrderInput } from './application/place-order.js';
 export { PaymentSummaries, Timeline } from './application/ports/history.js';
 export { OrderPolicy, type OrderToCheck, type OrderToShip } from './application/ports/order-policy.js';
 export { OrderQueries, OrderRepository } from './application/ports/repositories.js';
-export { type ListOrdersInput, type ReadOrderInput, ReadOrders } from './application/read-orders.js';
+export { type ListOrdersInput, type ReadCustomerOrders, type ReadOrderInput, ReadOrders } from './application/read-orders.js';
 export type { NumberedRequest, OrderRequest } from './application/requests.js';
 export { decide, type OrderCommand } from './domain/decide.js';
 export { evolve } from './domain/evolve.js';

@@ -12,7 +12,12 @@ export {
 } from './application/ports/payment-gateway.js';
 export { type PaymentProvider, PaymentProviders } from './application/ports/providers.js';
 export { CreditRepository, PaymentQueries, PaymentRepository } from './application/ports/repositories.js';
-export { type PaymentFilter, ReadPayments, type RequestedPayment } from './application/read-payments.js';
+export {
+  type PaymentFilter,
+  type ReadCustomerPayments,
+  ReadPayments,
+  type RequestedPayment,
+} from './application/read-payments.js';
 export { RefundPayment, type RefundPaymentInput, type RefundPaymentResult } from './application/refunds/refund-payment.js';
 export { SyncPayment, type SyncPaymentInput } from './application/sync-payment.js';
 export type { ChargeOutcome } from './domain/collecting/attempts.js';

@@ -63,7 +63,7 @@ describe('The order service in a Koa application @long', () => {
     const ownPath = `/my-order?id=${String(placed.body['id'])}`;
     expect((await call(ownPath, 'ann')).status).to.equal(200);
     expect(await call(ownPath, 'bob')).to.deep.equal(await call(path, 'bob'));
-    expect(await call(ownPath, '')).to.deep.equal({ status: 401, body: {} });
+    expect(await call(ownPath, '')).to.nested.include({ status: 401, 'body.code': 'unauthenticated' });
     expect((await call('/of-the-application', 'ann')).status).to.equal(404);
     child.kill('SIGTERM');
     expect([await exited, stderr()]).to.deep.equal([0, '']);

@@ -15,7 +15,7 @@ const scope = `
   import { fromPg } from '@ordermill/eventing/pg';
   import { Clock, DomainError, IdGenerator } from '@ordermill/kernel';
   import { CancelOrder, FulfilOrder, ManageOrder, orderModule, OrderPolicy, PlaceOrder, ReadOrders, Timeline } from '@ordermill/order-core';
-  import { PaymentGateway, paymentModule, PaymentProviders, RefundPayment, SyncPayment } from '@ordermill/payment-core';
+  import { PaymentGateway, paymentModule, PaymentProviders, ReadPayments, RefundPayment, SyncPayment } from '@ordermill/payment-core';
   import type { GatewayCheckout, GatewayRefund, PageState, PaymentPages, RefundOutcome } from '@ordermill/payment-core';
   import { gatewaySuite } from '@ordermill/payment-core/testing';
   import { defineTypeOrmService, extendService, runService, startServices, TypeOrmUnitOfWork } from '@ordermill/service-kit';
@@ -41,6 +41,7 @@ const scope = `
   declare const get: EmbeddedServices['get'];
   declare const log: Logger;
   declare const orderId: string;
+  declare const user: { id: string } | undefined;
   declare const ticket: { id: string };
   declare const payments: ServiceModule;
   declare const inventory: TypeOrmService;

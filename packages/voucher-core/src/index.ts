@@ -2,7 +2,12 @@ export { IssueVoucher, type IssueVoucherInput } from './application/issue-vouche
 export { KnownOrders, RedemptionRepository, VoucherQueries, VoucherRepository } from './application/ports/repositories.js';
 export { VoucherCodes } from './application/ports/voucher-codes.js';
 export { type SentOrder, VoucherPolicy, VoucherPolicyTimeout } from './application/ports/voucher-policy.js';
-export { type ListVouchersInput, type ReadVoucherInput, ReadVouchers } from './application/read-vouchers.js';
+export {
+  type ListVouchersInput,
+  type ReadCustomerVouchers,
+  type ReadVoucherInput,
+  ReadVouchers,
+} from './application/read-vouchers.js';
 export { decide, type VoucherCommand } from './domain/decide.js';
 export type { GrantedVoucher } from './domain/grant.js';
 export { evolveRedemption, type RedemptionEvent, type RedemptionState } from './domain/redemption.js';

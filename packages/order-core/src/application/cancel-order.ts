@@ -1,5 +1,5 @@
 import { orderCalls } from '@ordermill/contracts';
-import { type Clock, parseInput, UndefinedUserWarning, type Warnings } from '@ordermill/kernel';
+import { type Clock, parseInput, requireCustomer, UndefinedUserWarning, type Warnings } from '@ordermill/kernel';
 import { cancelByShop, type Cause, expectCustomerMayCancel } from '../domain/cancellation.js';
 import { decide } from '../domain/decide.js';
 import { expectVersion, type Order, orderNotFound } from '../domain/order.js';
@@ -20,7 +20,7 @@ export interface CancelOrderInput {
   readonly detail?: string;
   /**
    * The user who cancels the order: its owner or an admin. Leave the field out when the shop itself cancels it. An explicit
-   * `undefined` counts as left out, but logs a warning the first time.
+   * `undefined` counts as left out, so use `forCustomer` to cancel for a customer.
    */
   readonly requestedBy?: string;
   readonly isAdmin?: boolean;
@@ -30,6 +30,11 @@ export interface CancelOrderInput {
   readonly ifVersions?: readonly number[] | undefined;
 }
 
+/** `CancelOrder` with the rights of one customer. Another customer's order rejects with `order_not_found`. */
+export interface CancelCustomerOrder {
+  execute(input: Omit<CancelOrderInput, 'requestedBy' | 'isAdmin' | 'isStorefront'>): Promise<Order>;
+}
+
 /**
  * Cancels an order for its owner, for an admin, or for the shop itself. The payment and voucher services handle `order.cancelled`: they return
  * the money and the vouchers.
@@ -37,7 +42,7 @@ export interface CancelOrderInput {
  * The service's own handlers call this class too, so a subclass must finish within their deadline.
  *
  * @example
- * await shop.get(orderModule, CancelOrder).execute({ orderId, requestedBy: 'support', isAdmin: true });
+ * await shop.get(orderModule, CancelOrder).forCustomer(user?.id).execute({ orderId });
  */
 export class CancelOrder {
   private readonly undefinedUser: UndefinedUserWarning;
@@ -50,6 +55,12 @@ export class CancelOrder {
     warnings: Warnings,
   ) {
     this.undefinedUser = new UndefinedUserWarning('CancelOrder', 'requestedBy', warnings);
+  }
+
+  /** Cancels only what this customer may cancel, whatever user or rights an input has. Throws `unauthenticated` if there is no user. */
+  forCustomer(customerId: string | null | undefined): CancelCustomerOrder {
+    const requestedBy = requireCustomer(customerId);
+    return { execute: (input) => this.execute({ ...input, requestedBy, isAdmin: false, isStorefront: false }) };
   }
 
   /**

@@ -7,7 +7,7 @@ import {
   type Page,
   withNotes,
 } from '@ordermill/contracts';
-import { causalOrder, parseInput, UndefinedUserWarning, type Warnings } from '@ordermill/kernel';
+import { causalOrder, parseInput, requireCustomer, UndefinedUserWarning, type Warnings } from '@ordermill/kernel';
 import { type Order, orderNotFound } from '../domain/order.js';
 import type { Notes, PaymentSummaries, Timeline } from './ports/history.js';
 import type { OrderQueries } from './ports/repositories.js';
@@ -15,18 +15,27 @@ import { toResponse } from './response.js';
 
 export interface ReadOrderInput {
   readonly orderId: string;
-  /** Finds only this customer's order. Leave it out to find any order; an explicit `undefined` does so too, but logs a warning. */
+  /** Finds only this customer's order. Prefer `forCustomer`, because a missing or undefined `userId` finds any order. */
   readonly userId?: string | undefined;
 }
 
 /** The query of `GET /api/orders`. Without `userId`, it lists the orders of all customers. */
 export type ListOrdersInput = Readonly<Partial<Omit<OrderListQuery, 'all'>>>;
 
+/** The methods of `ReadOrders` for one customer. Another customer's order rejects with `order_not_found`. */
+export interface ReadCustomerOrders {
+  find(input: Omit<ReadOrderInput, 'userId'>): Promise<Order>;
+  describe(order: Order): Promise<OrderResponse>;
+  list(input?: Omit<ListOrdersInput, 'userId'>): Promise<Page<Order>>;
+  /** Without the notes of admins. */
+  history(input: Omit<ReadOrderInput, 'userId'>): Promise<OrderHistory>;
+}
+
 /**
  * Reads orders. Each method validates its input as its route does, and rejects with a DomainError.
  *
  * @example
- * const order = await shop.get(orderModule, ReadOrders).find({ orderId, userId: 'ada' });
+ * const order = await shop.get(orderModule, ReadOrders).forCustomer(user?.id).find({ orderId });
  */
 export class ReadOrders {
   private readonly undefinedUser: UndefinedUserWarning;
@@ -39,6 +48,17 @@ export class ReadOrders {
     warnings?: Warnings,
   ) {
     this.undefinedUser = new UndefinedUserWarning('ReadOrders', 'userId', warnings);
+  }
+
+  /** Reads only this customer's orders, whatever `userId` an input has. Throws `unauthenticated` if there is no user. */
+  forCustomer(customerId: string | null | undefined): ReadCustomerOrders {
+    const userId = requireCustomer(customerId);
+    return {
+      find: (input) => this.find({ ...input, userId }),
+      describe: (order) => (order.userId === userId ? this.describe(order) : Promise.reject(orderNotFound())),
+      list: (input) => this.list({ ...input, userId }),
+      history: (input) => this.history({ ...input, userId }),
+    };
   }
 
   /** Rejects with `order_not_found`. */

@@ -11,6 +11,7 @@ import { pendingApprovalsOf } from '../../src/domain/holds.js';
 import {
   Approvers,
   CancelOrder,
+  type CancelOrderInput,
   decide,
   orderModule,
   OrderPolicy,
@@ -158,6 +159,60 @@ describe('The order service with classes of a team', () => {
       const pages = allPagesOf(queries, {});
       expect(String(await failure(pages.next().then(() => pages.next())))).to.include('OrderQueries.list() must resolve');
     }
+  });
+
+  describe('forCustomer', () => {
+    const notFound = { code: 'order_not_found' };
+
+    it('refuses every user who has no id', () => {
+      const get = start();
+      for (const useCase of [get(ReadOrders), get(CancelOrder)]) {
+        for (const user of [undefined, null, '', false, 0, 7, ['ada'], { id: 'ada' }])
+          expect(() => useCase.forCustomer(user as never))
+            .to.throw()
+            .that.includes({ kind: 'unauthenticated' });
+        expect(() => useCase.forCustomer(7 as never)).to.throw('must be a string, but its type is number');
+      }
+    });
+
+    it("reads no other customer's order, whatever the input says", async () => {
+      const get = start();
+      const order = await get(PlaceOrder).execute({ ...money, userId: 'cleo' });
+      const orderId = order.id;
+      const own = get(ReadOrders).forCustomer('cleo');
+      const other = get(ReadOrders).forCustomer('eve');
+      expect(await own.describe(await own.find({ orderId }))).to.include({ id: orderId });
+      expect(await failure(other.describe(order))).to.include(notFound);
+      for (const body of [{}, { userId: 'cleo' }, { userId: undefined }]) {
+        expect(await failure(other.find({ orderId, ...body }))).to.include(notFound);
+        expect(await failure(other.history({ orderId, ...body }))).to.include(notFound);
+      }
+      const queries: object[] = [
+        { userId: 'cleo' },
+        { all: true },
+        { search: orderId },
+        { number: orderId.slice(-8) },
+        { onHold: true },
+      ];
+      for (const query of queries) {
+        expect((await own.list(query)).data, JSON.stringify(query)).to.have.lengthOf(1);
+        expect((await other.list(query)).data, JSON.stringify(query)).to.deep.equal([]);
+      }
+    });
+
+    it("cancels only the customer's order, through the method of a subclass", async () => {
+      class WithOwnReason extends CancelOrder {
+        override execute(input: CancelOrderInput) {
+          return super.execute({ ...input, reason: 'own_reason' });
+        }
+      }
+      const get = start(({ provide }) => provide(CancelOrder, WithOwnReason, OrderRepository, Clock));
+      const { id: orderId } = await get(PlaceOrder).execute(money);
+      const other = get(CancelOrder).forCustomer('eve');
+      for (const body of [{ requestedBy: 'ada' }, { requestedBy: undefined }, { isAdmin: true }, { isStorefront: true }])
+        expect(await failure(other.execute({ orderId, ...body }))).to.include(notFound);
+      expect(await get(CancelOrder).forCustomer('ada').execute({ orderId })).to.include({ cancelReason: 'own_reason' });
+    });
   });
 
   it('gives an undefined user full access, with one warning for each use case', async () => {

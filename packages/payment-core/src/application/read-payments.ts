@@ -1,5 +1,5 @@
 import { orderIdParam, type Page, paymentListQuery, type PaymentStatus, text } from '@ordermill/contracts';
-import { parseInput } from '@ordermill/kernel';
+import { parseInput, requireCustomer } from '@ordermill/kernel';
 import { type Payment, paymentNotFound } from '../domain/payment.js';
 import type { PaymentQueries } from './ports/repositories.js';
 
@@ -28,8 +28,29 @@ export interface PaymentFilter {
 const listInput = paymentListQuery.omit({ all: true }).extend({ userId: text(255).min(1) });
 const findInput = listInput.pick({}).extend({ orderId: orderIdParam });
 
+/** The methods of `ReadPayments` for one customer. Another customer's payment rejects with `payment_not_found`. */
+export interface ReadCustomerPayments {
+  find(request: Pick<RequestedPayment, 'orderId'>): Promise<Payment>;
+  list(filter?: PaymentFilter): Promise<Page<Payment>>;
+}
+
+/**
+ * Reads payments. Each method validates its input as its route does, and rejects with a DomainError.
+ *
+ * @example
+ * const payment = await shop.get(paymentModule, ReadPayments).forCustomer(user?.id).find({ orderId });
+ */
 export class ReadPayments {
   constructor(private readonly payments: PaymentQueries) {}
+
+  /** Reads only this customer's payments, whatever user or rights an input has. Throws `unauthenticated` if there is no user. */
+  forCustomer(customerId: string | null | undefined): ReadCustomerPayments {
+    const userId = requireCustomer(customerId);
+    return {
+      find: (request) => this.find({ ...request, userId, readsAll: false }),
+      list: (filter) => this.list(userId, filter),
+    };
+  }
 
   /** Rejects with `payment_not_found`, also in the moment between an order and its payment. */
   async find(request: RequestedPayment): Promise<Payment> {

@@ -152,6 +152,18 @@ describe('The exported use cases of payments', () => {
       expect(await refusalOf(find({ orderId: '7' }))).to.equal('invalid_request orderId');
     });
 
+    it('reads for one customer, whatever the input says', async () => {
+      const orderId = await service.place({ userId: 'cleo' });
+      const readPayments = service.get(ReadPayments);
+      expect(await readPayments.forCustomer('cleo').find({ orderId })).to.include({ orderId });
+      expect((await readPayments.forCustomer('cleo').list()).data).to.have.lengthOf(1);
+      const other = readPayments.forCustomer('eve');
+      for (const body of [{ userId: 'cleo' }, { readsAll: true }])
+        expect(await refusalOf(other.find({ orderId, ...body }))).to.equal('payment_not_found');
+      expect((await other.list({ userId: 'cleo' } as object)).data).to.deep.equal([]);
+      expect(() => readPayments.forCustomer(undefined)).to.throw('Sign in first.');
+    });
+
     it("lists a customer's payments in pages", async () => {
       const readPayments = service.get(ReadPayments);
       await service.place({ userId: 'ada' });

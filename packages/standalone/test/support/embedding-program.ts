@@ -37,10 +37,8 @@ container.bind(ReadOrders).toConstantValue(ordermill.get(orders, ReadOrders));
 app.use(domainErrors);
 app.use(async (ctx, next): Promise<unknown> => {
   if (ctx.path !== '/my-order') return next();
-  const userId = ctx.state.user;
-  if (!userId) return ctx.throw(401);
-  const readOrders = container.get(ReadOrders);
-  ctx.body = await readOrders.describe(await readOrders.find({ orderId: String(ctx.query.id), userId }));
+  const myOrders = container.get(ReadOrders).forCustomer(ctx.state.user); // 401 without a user
+  ctx.body = await myOrders.describe(await myOrders.find({ orderId: String(ctx.query.id) }));
 });
 
 const server = app.listen(Number(PORT));

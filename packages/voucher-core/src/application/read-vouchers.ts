@@ -1,24 +1,30 @@
 import { type Page, type VoucherListQuery, voucherCalls } from '@ordermill/contracts';
-import { DomainError, parseInput, UndefinedUserWarning, type Warnings } from '@ordermill/kernel';
+import { DomainError, parseInput, requireCustomer, UndefinedUserWarning, type Warnings } from '@ordermill/kernel';
 import type { Voucher } from '../domain/voucher.js';
 import type { VoucherQueries } from './ports/repositories.js';
 
 export interface ReadVoucherInput {
   /** In any letter case, with or without dashes. */
   readonly code: string;
-  /** Finds only this customer's voucher. Leave it out to find any voucher; an explicit `undefined` does so too, but logs a warning. */
+  /** Finds only this customer's voucher. Prefer `forCustomer`, because a missing or undefined `userId` finds any voucher. */
   readonly userId?: string | undefined;
 }
 
 /** The query of `GET /api/vouchers`, with the customer. */
 export type ListVouchersInput = Readonly<Partial<VoucherListQuery>> & { readonly userId: string };
 
+/** The methods of `ReadVouchers` for one customer. Another customer's voucher rejects with `voucher_not_found`. */
+export interface ReadCustomerVouchers {
+  find(input: Omit<ReadVoucherInput, 'userId'>): Promise<Voucher>;
+  list(input?: Omit<ListVouchersInput, 'userId'>): Promise<Page<Voucher>>;
+}
+
 /**
  * Reads vouchers. Each method validates its input as its route does, and rejects with a DomainError. A customer can use a voucher
  * whose `status` is `issued` and that is not `locked`.
  *
  * @example
- * const { data } = await shop.get(voucherModule, ReadVouchers).list({ userId: 'ada', status: 'issued' });
+ * const { data } = await shop.get(voucherModule, ReadVouchers).forCustomer(user?.id).list({ status: 'issued' });
  */
 export class ReadVouchers {
   private readonly undefinedUser: UndefinedUserWarning;
@@ -28,6 +34,15 @@ export class ReadVouchers {
     warnings?: Warnings,
   ) {
     this.undefinedUser = new UndefinedUserWarning('ReadVouchers', 'userId', warnings);
+  }
+
+  /** Reads only this customer's vouchers, whatever `userId` an input has. Throws `unauthenticated` if there is no user. */
+  forCustomer(customerId: string | null | undefined): ReadCustomerVouchers {
+    const userId = requireCustomer(customerId);
+    return {
+      find: (input) => this.find({ ...input, userId }),
+      list: (input) => this.list({ ...input, userId }),
+    };
   }
 
   /** Rejects with `voucher_not_found`. */

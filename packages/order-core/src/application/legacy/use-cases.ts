@@ -75,7 +75,7 @@ export class PlaceOrder extends PlainPlaceOrder {
   }
 }
 
-/** Cancels an order for its owner, for an admin, or for the shop itself. */
+/** Cancels an order for an admin or for the shop itself, or for its owner with `forCustomer(userId).execute({ orderId })`. */
 export class CancelOrder extends PlainCancelOrder {
   constructor(
     orders: OrderRepository,

@@ -39,6 +39,19 @@ describe('vouchers in PostgreSQL', () => {
     expect((await queries.list('ada', { limit: 20 })).data).to.have.length(1);
   });
 
+  it('are read for one customer, whatever the input says', async () => {
+    const code = 'AAAA-AAAA-AAAA';
+    await vouchersWith(() => code).issue(first, order, rule);
+    const read = new ReadVouchers(queries);
+    expect(await read.forCustomer('ada').find({ code })).to.include({ orderId: first });
+    expect((await read.forCustomer('ada').list()).data).to.have.length(1);
+    const other = read.forCustomer('eve');
+    const body: object = { userId: 'ada' };
+    expect(await other.find({ code, ...body }).catch((error: unknown) => error)).to.include({ code: 'voucher_not_found' });
+    expect((await other.list(body)).data).to.deep.equal([]);
+    expect(() => read.forCustomer(null)).to.throw('Sign in first.');
+  });
+
   it('are read by the use case with the defaults and the validation of the routes', async () => {
     await vouchersWith(() => 'AAAA-AAAA-AAAA').issue(first, order, rule);
     await vouchersWith(() => 'BBBB-BBBB-BBBB').issue(second, order, rule);
