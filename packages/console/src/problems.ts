@@ -12,13 +12,12 @@ import {
 } from '@ordermill/eventing/internal';
 import type { Application, Sources } from './application.js';
 import type { Accounts } from './lost-events/accounts.js';
-import { readAccountProblems } from './lost-events/findings.js';
+import { counted, readAccountProblems } from './lost-events/findings.js';
 import { type ServiceDatabase, withoutTable } from './service-database.js';
 import { readInTime } from './services.js';
 import { stalledQueues } from './stalled-queues.js';
 import { isJustSet } from './timers.js';
 import { unknownService } from './unknown-service.js';
-import { counted } from './words.js';
 
 interface ProblemSources extends Pick<Sources, 'broker'> {
   readonly accounts: Accounts;

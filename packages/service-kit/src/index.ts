@@ -72,7 +72,6 @@ export { subscribersOf, webhookQueue } from './config/subscribers.js';
 export { preventDnsRebinding, preventDnsRebindingBehindGateway } from './http/dns-rebinding.js';
 export { sendTable } from './http/export.js';
 export type { Cell, Table } from './http/spreadsheets.js';
-export { adviseShopCommands } from './service/advice.js';
 export { inProcessBus, rabbitMqBus, topologyOf } from './service/bus.js';
 export { checkTimeout } from './service/checks.js';
 export { checkShop, claimShop, type DatabaseSchema, failIfStopped, openDatabase } from './service/database.js';
@@ -90,7 +89,7 @@ export {
 export type { Routers } from './service/routers.js';
 export { ReplacedBindings, type Resolve, type Token, type Wiring } from './service/wiring.js';
 export type { ErasureSql, OperatedDatabase, PersonalData } from './service/operated.js';
-export { runProgram, runService, type RunServiceOptions } from './service/run-service.js';
+export { adviseShopCommands, runProgram, runService, type RunServiceOptions } from './service/run-service.js';
 export { createService } from './service/create-service.js';
 export type { Service, ServiceOptions } from './service/service-parts.js';
 export { type EmbeddedServices, startServices, type StartServicesOptions } from './service/start-services.js';

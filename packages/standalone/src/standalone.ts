@@ -112,7 +112,10 @@ const withExtraServices = (env: Environment, chosen: readonly Module[]): Environ
   EXTRA_SERVICES: [env['EXTRA_SERVICES'], ...extraNamesOf(chosen)].join(','),
 });
 
-/** A shell drops an unquoted DATABASE_URL that contains & without a word. Whoever sets DATA_DIR has chosen the embedded database. */
+/**
+ * DATABASE_URL can be missing by accident: if its value contains & and is not quoted, a shell silently leaves it unset. A user who sets
+ * DATA_DIR has chosen the embedded database, and needs no warning.
+ */
 const listDatabaseWarnings = (env: Environment): readonly string[] => {
   if (env['NODE_ENV'] !== 'production' || env['DATABASE_URL'] || env['DATA_DIR']) return [];
   return [

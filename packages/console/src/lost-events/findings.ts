@@ -5,7 +5,6 @@ import { invalidField } from '@ordermill/kernel';
 import { serviceOf } from '../dead-letters.js';
 import type { ServiceDatabase } from '../service-database.js';
 import { findByName, readAll } from '../services.js';
-import { counted } from '../words.js';
 import { type Account, checksUntilLost, type Entry, isLost, maxEntries } from './account.js';
 import type { AccountStore } from './account-store.js';
 import type { Accounts } from './accounts.js';
@@ -146,3 +145,6 @@ export const holdsOldEvent = async (accounts: Accounts, database: ServiceDatabas
   const entries = store ? (await store.load()).account.entries : [];
   return entries.some(({ state, checks }) => state === 'in flight' && checks >= 2);
 };
+
+/** `1 event`, `1,200 events`. */
+export const counted = (count: number, noun: string): string => `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;

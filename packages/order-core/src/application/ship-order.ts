@@ -44,7 +44,7 @@ export class ShipOrder {
     return this.orders.change(orderId, this.prepareDecision({ type: 'deliver-parcel', number }, { requestedBy, ifVersions }));
   }
 
-  /** The steps in which goods leave. The module binds a subclass that also holds orders whose dispute an earlier release lost. */
+  /** The steps in which goods leave. The module binds a subclass from `legacy`, which adds a check for lost disputes. */
   protected dispatch(orderId: string, step: OrderStep, request: ShippingRequest): Promise<Order> {
     return this.orders.change(orderId, this.prepareDecision(step, request));
   }

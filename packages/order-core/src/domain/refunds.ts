@@ -152,8 +152,8 @@ export const leavesNoGoods = (pieces: Lines, order: Order): boolean => {
 };
 
 /**
- * In minor units: the refunds that do not say which cancellation or return they were for, because releases up to 0.3.0 did not publish it. Their
- * money is shared out together with what is left of the payment.
+ * In minor units: the refunds whose stored events do not say which cancellation or return they were for. Their money is shared out
+ * together with what is left of the payment.
  */
 const sumUnassignedRefunds = (refunds: readonly ItemRefund[]): number =>
   sumOf(refunds.filter(({ number }) => number === undefined).map(({ minor }) => minor));

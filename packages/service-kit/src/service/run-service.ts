@@ -1,6 +1,7 @@
 import { basename } from 'node:path';
 import type { Subscribers } from '@ordermill/eventing';
 import type { EventBus } from '@ordermill/eventing/event-sourcing';
+import { setAdvisedProgram } from '@ordermill/eventing/internal';
 import {
   checkEnvironment,
   cleanEnvironment,
@@ -11,7 +12,6 @@ import {
   runProcess,
   serve,
 } from '@ordermill/http-kit';
-import { adviseShopCommands } from './advice.js';
 import { rabbitMqBus } from './bus.js';
 import { changeSchema, type DatabaseSchema, failIfStopped } from './database.js';
 import type { ServiceModule } from './module.js';
@@ -133,3 +133,10 @@ const runUntil = async (
   );
   guard.refused.throwIfAborted();
 };
+
+/**
+ * Makes the messages of this process advise `ordermill eventing`, because the library's own command would take the shop's DATABASE_URL for
+ * the database of one service. Pass `dataDir` if the process does not use the DATA_DIR of its environment.
+ */
+export const adviseShopCommands = (dataDir?: string): void =>
+  setAdvisedProgram(dataDir === undefined ? 'ordermill eventing' : `DATA_DIR=${JSON.stringify(dataDir)} ordermill eventing`);
