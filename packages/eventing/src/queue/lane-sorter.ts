@@ -36,9 +36,24 @@ interface Lane {
   readonly source: string | null;
 }
 
+interface Page {
+  /** The lanes of its jobs, by their ids. */
+  readonly lanes: ReadonlyMap<string, Lane>;
+  /** Where the next page begins. The last page has none. */
+  readonly next: Position | undefined;
+  /** When it was read, in microseconds since 1970. */
+  readonly now: number;
+  /** For the last page: the time until another unsorted job is due. */
+  readonly nextMs: number;
+}
+
+type Position = Readonly<Pick<Cursor, 'due' | 'id'>>;
+
 /** One run through the unsorted jobs. */
 interface Pass {
   readonly nextMs: Promise<number>;
+  /** Resolves when no job that it has yet to sort could go before the sorted ones. */
+  readonly claimable: Promise<unknown>;
   /** Until when claims wait for it, by the clock of `performance.now()`. */
   readonly waitUntil: number;
 }
@@ -121,57 +136,84 @@ export class LaneSorter implements Source {
 
   private beginPass(): Pass {
     if (this.pass) return this.pass;
-    const nextMs = this.sortAll().finally(() => (this.pass = undefined));
+    const { groupBy, priorityBy, loop } = this.options;
+    const hasOneLane = groupBy === undefined && priorityBy === undefined;
+    let onFullPage = ignore;
+    const firstPage = new Promise<void>((resolve) => (onFullPage = resolve));
+    const nextMs = this.sortAll(onFullPage).finally(() => (this.pass = undefined));
+    const claimable = hasOneLane ? Promise.race([nextMs, firstPage]) : nextMs;
     // The callers report a failure, and the next poll finds the jobs again.
-    void nextMs.then((ms) => this.options.loop.expect(this, ms), ignore);
-    this.pass = { nextMs, waitUntil: performance.now() + maxWaitMs };
+    void nextMs.then((ms) => loop.expect(this, ms), ignore);
+    void claimable.catch(ignore);
+    this.pass = { nextMs, claimable, waitUntil: performance.now() + maxWaitMs };
     return this.pass;
   }
 
-  /** Resolves with the milliseconds until there may be more new jobs. */
-  private async sortAll(): Promise<number> {
+  /** Resolves with the milliseconds until there may be more new jobs. The cursor passes a page only when that page is sorted. */
+  private async sortAll(onFullPage: () => void): Promise<number> {
     let hasSorted = false;
+    let ahead: Page | undefined;
     while (!this.isDraining) {
-      const jobs = await this.findUnsorted();
-      const last = jobs.pop();
-      if (jobs.length > 0) {
-        await this.sort(jobs);
-        hasSorted = true;
-        this.options.onSorted();
-      }
-      if (last?.id) {
-        this.cursor.moveTo(Number(last.due), last.id);
+      const page = ahead ?? (await this.readAtCursor());
+      ahead = await this.sortAndReadAhead(page);
+      hasSorted ||= page.lanes.size > 0;
+      if (page.next) {
+        this.cursor.moveTo(page.next.due, page.next.id);
+        onFullPage();
         continue;
       }
-      const now = Number(last?.now);
-      this.cursor.advance(now);
+      this.cursor.advance(page.now);
       if (this.isExpected) return 0;
-      return Math.min(Math.ceil((Number(last?.due ?? Infinity) - now) / 1_000), hasSorted ? followUpMs : Infinity);
+      return Math.min(page.nextMs, hasSorted ? followUpMs : Infinity);
     }
     return Infinity;
   }
 
-  private findUnsorted(): Promise<UnsortedRow[]> {
-    const { database, consumer, isTimers } = this.options;
+  /** Reads and decodes the next page while PostgreSQL sorts this one, unless a job was announced that may lie behind the cursor. */
+  private async sortAndReadAhead({ lanes, next }: Page): Promise<Page | undefined> {
+    const sorting = this.sort(lanes);
+    const reading = next && !this.isExpected ? this.readPage(next) : undefined;
+    // Neither statement may outlive the pass when the other fails.
+    await Promise.allSettled([sorting, reading]);
+    await sorting;
+    return reading;
+  }
+
+  private readAtCursor(): Promise<Page> {
     this.isExpected = false;
     this.cursor.rewind();
-    return database.query<UnsortedRow>({
+    return this.readPage(this.cursor);
+  }
+
+  private async readPage(from: Position): Promise<Page> {
+    const { database, consumer, isTimers } = this.options;
+    const jobs = await database.query<UnsortedRow>({
       name: 'find-unsorted',
       text: `select job_id::text as id, ${microsecondsOf('job_due')} as due, job_body as body, job_envelope as envelope,
                (select ${microsecondsOf('now()')}) as now
              from eventing.find_unsorted($1::text, $2::text::boolean, ${timeOf('$3')}, $4::text::uuid)`,
-      values: [consumer, `${isTimers}`, `${this.cursor.due}`, this.cursor.id],
+      values: [consumer, `${isTimers}`, `${from.due}`, from.id],
     });
+    const last = jobs.pop();
+    const now = Number(last?.now);
+    const due = Number(last?.due ?? Infinity);
+    return {
+      lanes: new Map(jobs.map((job) => [job.id ?? '', this.chooseLane(job)])),
+      next: last?.id ? { due, id: last.id } : undefined,
+      now,
+      nextMs: Math.ceil((due - now) / 1_000),
+    };
   }
 
-  private async sort(jobs: readonly UnsortedRow[]): Promise<void> {
+  private async sort(lanes: Page['lanes']): Promise<void> {
+    if (lanes.size === 0) return;
     const { database, consumer } = this.options;
-    const lanes = Object.fromEntries(jobs.map((job) => [job.id ?? '', this.chooseLane(job)]));
     await database.query({
       name: 'sort-jobs',
       text: `select eventing.sort_jobs($1::text, $2::text::jsonb)::text as sorted, ${unflushed} as setting`,
-      values: [consumer, JSON.stringify(lanes)],
+      values: [consumer, JSON.stringify(Object.fromEntries(lanes))],
     });
+    this.options.onSorted();
   }
 
   /** A message that cannot be read becomes a dead letter when it is claimed. */
@@ -213,9 +255,9 @@ export class LaneSorter implements Source {
   }
 }
 
-const waitFor = async ({ nextMs, waitUntil }: Pass): Promise<void> => {
+const waitFor = async ({ claimable, waitUntil }: Pass): Promise<void> => {
   const waitMs = waitUntil - performance.now();
-  if (waitMs > 0) await withDeadline(nextMs, waitMs, () => 0);
+  if (waitMs > 0) await withDeadline(claimable, waitMs, () => 0);
 };
 
 const ignore = (): void => undefined;
