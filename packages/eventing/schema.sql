@@ -1,4 +1,4 @@
--- The schema eventing at version 9, for reading. To create or update it, run: npx @ordermill/eventing migrate
+-- The schema eventing at version 10, for reading. To create or update it, run: npx @ordermill/eventing migrate
 --
 -- This file is generated from a migrated database, and its comments come from docs/reference/tables-and-headers.md. To regenerate it, run:
 -- UPDATE_SCHEMA=true npx mocha packages/eventing/test/postgres/schema.int.spec.ts --grep schema.sql
@@ -161,7 +161,7 @@ create table eventing.jobs (
   source text,
   turn uuid,
   constraint jobs_pkey primary key (id)
-);
+) with (fillfactor=45);
 create index jobs_due on eventing.jobs (consumer, due, id) where (key is null);
 create index jobs_event on eventing.jobs (event_id) where (source is not null);
 create unique index jobs_key on eventing.jobs (key, service) where (key is not null);
@@ -644,4 +644,4 @@ create constraint trigger on_timer_request after insert on eventing.timer_reques
   when ((new.id <> '00000000-0000-0000-0000-000000000000'::uuid))
   execute function eventing.on_timer_request();
 
-insert into eventing.schema_versions (version) select generate_series(1, 9);
+insert into eventing.schema_versions (version) select generate_series(1, 10);

@@ -15,12 +15,13 @@ interface Relation {
   readonly isType: boolean;
   /** Its columns, and then its constraints. */
   readonly parts: readonly string[];
+  readonly options: readonly string[] | null;
   readonly indexes: readonly string[];
   readonly triggers: readonly string[];
 }
 
 const selectRelations = `
-  select 'eventing.' || relname as name, relkind = 'c' as "isType",
+  select 'eventing.' || relname as name, relkind = 'c' as "isType", reloptions as options,
     array(
       select concat_ws(' ', attname, format_type(atttypid, atttypmod), case when attnotnull then 'not null' end,
         'default ' || pg_get_expr(adbin, adrelid), case when attidentity = 'a' then 'generated always as identity' end)
@@ -66,10 +67,11 @@ const readComments = async (): Promise<ReadonlyMap<string, string>> => {
   return new Map([...rows].map(([, name = '', comment = '']) => [name, comment]));
 };
 
-const describeTable = ({ name, parts, indexes }: Relation, comment: string | undefined): string => {
+const describeTable = ({ name, parts, options, indexes }: Relation, comment: string | undefined): string => {
   if (comment === undefined) throw new Error(`Describe ${name} in docs/reference/tables-and-headers.md`);
   const commentLines = `${comment}.`.replaceAll(/(.{1,140})(?: |$)/g, '-- $1\n');
-  const statements = [`create table ${name} (\n  ${parts.join(',\n  ')}\n)`, ...indexes];
+  const storage = options ? ` with (${options.join(', ')})` : '';
+  const statements = [`create table ${name} (\n  ${parts.join(',\n  ')}\n)${storage}`, ...indexes];
   return commentLines + tidy(`${statements.join(';\n')};`);
 };
 

@@ -5,7 +5,12 @@ import { schemaVersions, statementsAfter } from '../../src/postgres/schema.js';
 import { functionStatements } from '../../src/postgres/sql-functions.js';
 
 /** The hash of the database functions at each version of the schema. The entry of a version that has landed never changes. */
-const functionHashes: Readonly<Record<number, string>> = { 7: 'df272c9263ef138a', 8: 'abab8f2f7f383de4', 9: 'abab8f2f7f383de4' };
+const functionHashes: Readonly<Record<number, string>> = {
+  7: 'df272c9263ef138a',
+  8: 'abab8f2f7f383de4',
+  9: 'abab8f2f7f383de4',
+  10: 'abab8f2f7f383de4',
+};
 
 describe('The database functions', () => {
   it('change only together with the version of the schema, because only a migration installs them', () => {
