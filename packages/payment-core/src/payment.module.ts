@@ -12,7 +12,7 @@ import { paymentSubscriptions } from './adapters/messaging/subscriptions.js';
 import { paymentTimers, slowTimers } from './adapters/messaging/timers.js';
 import { PostgresBackOffice } from './adapters/postgres/back-office.js';
 import { PostgresGatewayPolls } from './adapters/postgres/gateway-polls.js';
-import { internalEventData } from './adapters/postgres/internal-events.js';
+import { failureCategory, internalEventData } from './adapters/postgres/internal-events.js';
 import { migrations } from './adapters/postgres/migrations/index.js';
 import { PostgresPaymentQueries } from './adapters/postgres/payment-queries.js';
 import { PostgresRefundNotes } from './adapters/postgres/refund-notes.js';
@@ -56,6 +56,7 @@ export const paymentModule = defineService({
   catalog: { ...catalog, ...defineInternalEvents('/payment', internalEventData) },
   settings: paymentSettings,
   projections: [projectionOf(paymentStreams)],
+  otherStreams: [failureCategory],
   migrations,
 
   wire: (wiring, givenSettings) => {

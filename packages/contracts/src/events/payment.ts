@@ -105,6 +105,10 @@ export const paymentEvents = {
     description: 'Follows the `payment.confirmed` of an order whose payment had been withdrawn, and ends its hold.',
     consumers: ['order'],
   }),
+  /** It has a stream of its own, so its `sequence` counts only the failures of its order. */
+  'payment.processing-failed': defineEvent('payment.processing-failed', payment.extend(paymentFailure.shape), {
+    description: 'A slow payment, such as a direct debit, failed. The customer can pay in another way until `expiresAt`.',
+  }),
   'payment.declined': defineEvent('payment.declined', payment.extend({ decision }), {
     description: 'A payment policy declined the payment.',
     consumers: ['order'],

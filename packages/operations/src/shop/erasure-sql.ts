@@ -2,7 +2,7 @@ import type { ServiceDatabase } from '@ordermill/console/internal';
 import { deriveErasureRules, type ErasureRule } from '@ordermill/contracts';
 import { groupBy } from '@ordermill/eventing/internal';
 import { internalEventData as orderEvents, otherStreams } from '@ordermill/order-core/operations';
-import { internalEventData as paymentEvents } from '@ordermill/payment-core/operations';
+import { failureCategory, internalEventData as paymentEvents } from '@ordermill/payment-core/operations';
 import type { ErasureSql, PersonalData } from '@ordermill/service-kit';
 import { internalEventData as voucherEvents } from '@ordermill/voucher-core/operations';
 
@@ -86,9 +86,11 @@ const eraseWaiting: Readonly<Record<string, readonly string[]>> = {
   'eventing.saga_events': [`update eventing.saga_events set body = ${sql.erased('body', 'type')} where subject = any($3)`],
 };
 
-/** The streams about these orders. An instance of 0.1.0 (schema version 3) removes newer categories from the stored list when it starts. */
+const newerCategories: Readonly<Record<string, readonly string[]>> = { order: otherStreams, payment: [failureCategory] };
+
+/** The streams about these orders. An instance of an earlier release removes newer categories from the stored list when it starts. */
 export const streamsIn = async (database: ServiceDatabase, orderIds: readonly string[]): Promise<readonly string[]> => {
-  const categories = database.service === 'order' ? otherStreams : [];
+  const categories = newerCategories[database.service] ?? [];
   const known = categories.flatMap((category) => orderIds.map((id) => `${category}-${id}`));
   return [...new Set([...(await database.streamsOf(orderIds)), ...known])];
 };

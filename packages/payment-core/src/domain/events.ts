@@ -1,4 +1,4 @@
-import type { DomainEvent, EventOf, EventType, Refund } from '@ordermill/contracts';
+import type { DomainEvent, EventOf, EventType, PaymentAttempt, Refund } from '@ordermill/contracts';
 import type { Money } from '@ordermill/kernel';
 import type { CardSummary } from './collecting/card.js';
 
@@ -11,6 +11,9 @@ export interface OrderLabel {
   readonly orderNumber: string;
   readonly email?: string;
 }
+
+/** Why a slow payment failed, and the deadline of the payment from then on. */
+export type Failure = NonNullable<PaymentAttempt['failure']>;
 
 /** The data of the events that stay in the log of the payment service. */
 interface InternalData {
@@ -25,10 +28,16 @@ interface InternalData {
     label?: OrderLabel;
     provider?: string;
   };
-  /** Repeated with `processingUntil` when the wait for the page's money starts, and with null if the page is then open again. */
-  'payment.checkout-opened': { pageId: string; url: string; processingUntil?: string | null };
+  /** Repeated with `processingUntil` when the wait for the page's money starts or its instructions change, and with null if the page is then open again. */
+  'payment.checkout-opened': {
+    pageId: string;
+    url: string;
+    processingUntil?: string | null;
+    instructionsUrl?: string;
+    failure?: Failure;
+  };
   /** With the reason `left` or `undecided`, the page may still be paid, and a second event follows when it has ended. */
-  'payment.checkout-closed': { checkoutId: string; reason: string };
+  'payment.checkout-closed': { checkoutId: string; reason: string; failure?: Failure };
   /** Money arrived that does not pay the order. `attemptId` is also the id of its refund. `manual`: an admin recorded it, and the gateway does not know it. */
   'payment.surplus-received': {
     attemptId: string;
@@ -71,7 +80,7 @@ interface InternalData {
 }
 
 export type PaymentEvent =
-  | EventOf<Extract<EventType, `payment.${string}`>>
+  | EventOf<Exclude<Extract<EventType, `payment.${string}`>, 'payment.processing-failed'>>
   | { [Type in keyof InternalData]: DomainEvent<Type, Readonly<InternalData[Type]>> }[keyof InternalData];
 
 export type PaymentEventOf<Type extends PaymentEvent['type']> = Extract<PaymentEvent, { readonly type: Type }>;

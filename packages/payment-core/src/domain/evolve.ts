@@ -15,6 +15,7 @@ import {
   setPage,
   setUnpaidCase,
 } from './collecting/evolve-collecting.js';
+import { addFailure } from './collecting/failures.js';
 import { endCase, loseDispute, openDispute, winDispute } from './disputes/evolve-disputes.js';
 import type { PaymentEvent } from './events.js';
 import type { PaymentState, StoredPayment } from './payment.js';
@@ -76,9 +77,9 @@ const apply = (payment: StoredPayment, event: PaymentEvent): StoredPayment => {
     case 'payment.checkout-requested':
       return addCheckout(payment, event);
     case 'payment.checkout-opened':
-      return setPage(payment, event);
+      return setPage(addFailure(payment, event), event);
     case 'payment.checkout-closed':
-      return closeCheckout(payment, event);
+      return closeCheckout(addFailure(payment, event), event);
     case 'payment.attempted':
       return addAttempt(payment, event);
     case 'payment.attempt-failed':

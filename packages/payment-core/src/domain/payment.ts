@@ -52,6 +52,8 @@ export interface Payment extends Charge, AtProvider {
   readonly withdrawal?: Withdrawal | null;
   /** Since when a provider is processing what the customer has paid. The order waits for that money only while `status` is `pending`. */
   readonly processingSince?: string;
+  /** With `processingSince`, while the provider waits for the customer: where they find their payment slip, or verify their account. */
+  readonly instructionsUrl?: string;
   readonly createdAt: string;
   readonly updatedAt: string;
   readonly version: number;

@@ -100,14 +100,78 @@ describe('A payment that takes days', () => {
       expect((await service.checkout(orderId)).status).to.equal(200);
     });
 
-    it(`expires if its page is ${status} after a failure past the deadline`, async () => {
+    it(`gets a new deadline if its page is ${status} after a failure past the old one`, async () => {
       const { orderId, pageId, url, page } = await startDebit();
       await onDay(3, orderId);
       page.state = { status, pageId, url };
       await service.get(SyncPayment).execute({ orderId, page: { pageId, checkoutId: page.checkout.checkoutId } });
-      expect(await onDay(3, orderId)).to.include({ status: 'voided', reason: 'payment_expired' });
+      expect(await onDay(3.9, orderId)).to.nested.include({ status: 'pending', 'failure.providerReason': null });
+      expect(await onDay(4.1, orderId))
+        .to.include({ status: 'voided', reason: 'payment_expired' })
+        .and.have.property('failure');
     });
   }
+
+  it('announces each failure outside the stream of the payment, and extends the deadline only once', async () => {
+    const { orderId, page } = await startDebit();
+    page.state = { status: 'expired', reason: 'insufficient_funds' };
+    const { failure = expect.fail('no failure') } = await onDay(3, orderId);
+    expect(Date.parse(failure.expiresAt ?? '') - Date.parse(failure.createdAt)).to.equal(dayMs);
+
+    await service.checkout(orderId);
+    const second = [...bank.provider.pages.values()].at(-1) ?? expect.fail('no page');
+    second.state = { status: 'processing' };
+    expect(await onDay(3.5, orderId)).to.not.have.property('failure');
+    second.state = { status: 'expired', reason: 'account_closed' };
+    expect(await onDay(6, orderId)).to.nested.include({ status: 'voided', 'failure.providerReason': 'account_closed' });
+
+    const published = await service.database.query({
+      text: `select stream, data ->> 'providerReason' as reason, data ->> 'expiresAt' as "expiresAt" from eventing.event_log
+             where subject = $1 and type = 'payment.processing-failed' and not internal order by version`,
+      values: [orderId],
+    });
+    expect(published).to.deep.equal(
+      ['insufficient_funds', 'account_closed'].map((reason) => ({
+        stream: `failure-${orderId}`,
+        reason,
+        expiresAt: failure.expiresAt,
+      })),
+    );
+  });
+
+  it('counts as failed without having been seen as processing only if the provider gives a reason', async () => {
+    const failed = await openPage();
+    const abandoned = await openPage();
+    failed.page.state = { status: 'expired', reason: 'no\0funds' };
+    abandoned.page.state = { status: 'expired', reason: 404 as never };
+    expect(await onDay(1.1, failed.orderId)).to.nested.include({ status: 'pending', 'failure.providerReason': 'no\uFFFDfunds' });
+    expect(await onDay(1.1, abandoned.orderId))
+      .to.include({ status: 'voided' })
+      .and.not.have.property('failure');
+  });
+
+  it('shows its instructions as long as the provider gives them', async () => {
+    const { orderId, page } = await startDebit();
+    const { processingSince } = await service.paymentOf(orderId);
+    const instructionsUrl = 'https://bank.example/verify';
+    page.state = { status: 'processing', instructionsUrl };
+    expect(await onDay(2, orderId)).to.include({ processingSince, instructionsUrl });
+    page.state = { status: 'processing' };
+    expect(await onDay(3, orderId))
+      .to.include({ processingSince })
+      .and.not.have.property('instructionsUrl');
+  });
+
+  it('is awaited without instructions that are no web address', async () => {
+    for (const bad of ['javascript:alert(1)', '//bank.example', 'https://', 'https://bank.example/\0', null, 7]) {
+      const { orderId, page } = await openPage();
+      page.state = { status: 'processing', instructionsUrl: bad as string };
+      await service.get(SyncPayment).execute({ orderId });
+      expect(await service.paymentOf(orderId))
+        .to.include.keys('processingSince')
+        .and.not.have.property('instructionsUrl');
+    }
+  });
 
   it('goes back if the order was cancelled, even before the first poll', async () => {
     const { orderId, pageId, page } = await openPage();

@@ -88,6 +88,7 @@ describe('The example storefront and its guide', function () {
     stripe.sessions.endDebit(await storefront.says(/order\.created (\S+)/), 'failed');
     await stripe.webhooks.deliver();
     await page.reload();
+    await page.getByText('Reason: insufficient funds').waitFor();
     await expect(page.getByRole('button')).toHaveText(['Pay', 'Cancel order']);
   });
 

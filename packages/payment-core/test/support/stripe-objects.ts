@@ -9,7 +9,8 @@ export interface Answer {
 export type Form = Readonly<Record<string, string>>;
 
 type Shared = 'id' | 'object' | 'amount' | 'currency' | 'status';
-type Intent = Pick<Stripe.PaymentIntent, Shared | 'description' | 'metadata' | 'last_payment_error'>;
+type Intent = Pick<Stripe.PaymentIntent, Shared | 'description' | 'metadata' | 'last_payment_error'> &
+  Partial<Pick<Stripe.PaymentIntent, 'next_action'>>;
 type StripeRefund = Pick<Stripe.Refund, Shared | 'payment_intent' | 'failure_reason' | 'pending_reason'> & {
   readonly metadata: Stripe.Metadata;
 };
@@ -98,11 +99,12 @@ export class StripeObjects {
   }
 
   /** A debit is `processing` for days. A failed one needs a payment method again. */
-  changeDebit(id: string, status: Intent['status']): void {
+  changeDebit(id: string, status: Intent['status'], action: Intent['next_action'] = null): void {
     const intent = this.intents.get(id);
     if (!intent) throw new Error(`There is no payment intent ${id}`);
     this.paidWith.set(id, debit);
-    const { body } = this.save({ ...intent, status });
+    const error = status === 'requires_payment_method' ? ({ type: 'card_error', code: 'insufficient_funds' } as const) : null;
+    const { body } = this.save({ ...intent, status, next_action: action, last_payment_error: error });
     if (status === 'requires_payment_method') this.announce('payment_intent.payment_failed', body);
   }
 

@@ -95,6 +95,17 @@ export class StripeSessions {
     this.change(id, 'checkout.session.completed', { status: 'complete', url: null });
   }
 
+  /** Completes a session with a payment slip, which is unpaid until `endDebit`. Returns the address of the slip. */
+  issueSlip(id: string): string {
+    const url = `https://slips.example/${id}`;
+    this.objects.changeDebit(this.createIntent(id), 'requires_action', {
+      type: 'multibanco_display_details',
+      multibanco_display_details: { entity: '12345', reference: '123456789', expires_at: null, hosted_voucher_url: url },
+    });
+    this.change(id, 'checkout.session.completed', { status: 'complete', url: null });
+    return url;
+  }
+
   /** Ends the debit on the last page of an order. A failure changes nothing in the session itself. */
   endDebit(orderId: string, outcome: 'succeeded' | 'failed'): void {
     const session = this.of(orderId).at(-1);

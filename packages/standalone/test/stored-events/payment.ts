@@ -13,6 +13,7 @@ export const paymentEvents: StoredEvents = {
   ],
   'payment.confirmation-withdrawn': [{ stored: { ...payment, reference: 'transfer 7' } }],
   'payment.reconfirmed': [{ stored: payment }],
+  'payment.processing-failed': [{ stored: { ...payment, providerReason: 'insufficient_funds', expiresAt: null } }],
   'payment.declined': [{ stored: { ...payment, decision } }],
   'payment.refunded': [{ stored: { ...payment, refundId: 'r1', reason: 'order_cancelled' } }],
   'payment.reversed': [{ stored: { ...payment, reason: 'requested' } }],

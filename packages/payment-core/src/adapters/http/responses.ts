@@ -24,7 +24,7 @@ export class PaymentResponses {
       disputes: (payment.disputes ?? []).map((dispute) => this.dispute(dispute, payment)),
       waived: payment.waived ?? formatMoney({ minor: 0, currency }),
       ...(withdrawal && { withdrawal: { amount: withdrawal.amount, createdAt: withdrawal.createdAt } }),
-      ...(status === 'pending' && payment.processingSince && { processingSince: payment.processingSince }),
+      ...describeSlowPayment(payment),
       ...(forAdmin && { gatewayId: forAdmin.gatewayId }),
       provider: this.providerOfPayment(payment),
       createdAt,
@@ -61,3 +61,12 @@ export class PaymentResponses {
     return wasRecordedByAdmin ? null : this.providers.ownerOf(onlyProvider(refund));
   }
 }
+
+const describeSlowPayment = (payment: Payment): Pick<PaymentResponse, 'processingSince' | 'instructionsUrl' | 'failure'> => {
+  const { status, processingSince, instructionsUrl, attempts } = payment;
+  if (status === 'pending' && processingSince) return { processingSince, ...(instructionsUrl && { instructionsUrl }) };
+  if (status !== 'pending' && status !== 'voided') return {};
+  // A withdrawal removes the deadline that an earlier failure names.
+  const newest = attempts.findLast(({ failure, withdrawnAt }) => failure ?? withdrawnAt);
+  return newest?.failure ? { failure: { ...newest.failure, createdAt: newest.createdAt } } : {};
+};

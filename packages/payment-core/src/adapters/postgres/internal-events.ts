@@ -8,6 +8,8 @@ const credit = debt.extend({ carriedOver: z.array(debt.extend({ refundIds: z.arr
 
 const label = z.object({ orderNumber: code, email: personal(z.string()).exactOptional() }).exactOptional();
 
+const { failure } = paymentAttempt.shape;
+
 const provider = code.exactOptional();
 
 /** The data of the events that stay in the log of this service, by type. */
@@ -21,8 +23,14 @@ export const internalEventData: Readonly<Record<string, z.ZodType>> = {
     label,
     provider,
   }),
-  'payment.checkout-opened': z.object({ pageId: code, url: code, processingUntil: code.nullable().exactOptional() }),
-  'payment.checkout-closed': z.object({ checkoutId: code, reason: code }),
+  'payment.checkout-opened': z.object({
+    pageId: code,
+    url: code,
+    processingUntil: code.nullable().exactOptional(),
+    instructionsUrl: personal(z.string()).exactOptional(),
+    failure,
+  }),
+  'payment.checkout-closed': z.object({ checkoutId: code, reason: code, failure }),
   'payment.surplus-received': z.object({
     attemptId: code,
     reference: code,
@@ -65,3 +73,6 @@ export const internalEventData: Readonly<Record<string, z.ZodType>> = {
   'credit.used': credit,
   'credit.freed': credit.extend({ refundId: code.exactOptional() }),
 };
+
+/** The streams of `payment.processing-failed`. An instance of 0.6.0 could not read a payment whose own stream had that type. */
+export const failureCategory = 'failure';

@@ -5,7 +5,7 @@ import { PaymentQueries } from '../../application/ports/repositories.js';
 import type { Imbalance } from '../../domain/balance/unbalanced-case.js';
 import { onlyProvider, type Payment } from '../../domain/payment.js';
 
-export type PaymentRow = ViewRow<Omit<Payment, 'processingSince'>> & {
+export type PaymentRow = ViewRow<Omit<Payment, 'processingSince' | 'instructionsUrl'>> & {
   readonly processingSince: Date | null;
   /** `processingSince` counts only while this equals `version`, because an instance of 0.5.0 ends a wait without clearing it. */
   readonly processingVersion: number | null;
@@ -46,7 +46,9 @@ export class PostgresPaymentQueries extends PaymentQueries {
 
   override async find(orderId: string): Promise<Payment | undefined> {
     const row = await this.database.findRow(paymentView, { orderId });
-    return row ? parseRow(row) : undefined;
+    if (!row) return undefined;
+    const [payment] = await withInstructions(this.database, [parseRow(row)]);
+    return payment;
   }
 
   override async list(userId: string, query: PaymentListQuery): Promise<Page<Payment>> {
@@ -61,7 +63,22 @@ export const listPayments = async (
 ): Promise<Page<Payment>> => {
   const where = [['user_id =', userId], ['status =', status], ...(open ? [(): string => hasOpen[open]] : [])] as const;
   const { rows, nextCursor } = await readPage(database, paymentView, 'orderId', where, query);
-  return { data: rows.map(parseRow), nextCursor };
+  return { data: await withInstructions(database, rows.map(parseRow)), nextCursor };
+};
+
+/** Only the log has `instructionsUrl`, so that an instance of 0.6.0 cannot leave an outdated address in the view. */
+const withInstructions = async (database: Database, payments: readonly Payment[]): Promise<Payment[]> => {
+  const streams = payments.filter(({ processingSince }) => processingSince).map(({ orderId }) => `payment-${orderId}`);
+  if (streams.length === 0) return [...payments];
+  const rows = await database.query<{ subject: string; url: string | null }>({
+    text: `select distinct on (stream) subject, data ->> 'instructionsUrl' as url from eventing.event_log
+           where stream = any($1) and type = 'payment.checkout-opened' order by stream, version desc`,
+    values: [streams],
+  });
+  return payments.map((payment) => {
+    const instructionsUrl = rows.find(({ subject }) => subject === payment.orderId)?.url;
+    return instructionsUrl ? { ...payment, instructionsUrl } : payment;
+  });
 };
 
 /** SQL conditions on `payments`. Each comparison is the condition of a partial index, or a part of one. */

@@ -1,5 +1,6 @@
 import { EventSourcedRepository, type PostgresUnitOfWork, type Projected, toViewRow } from '@ordermill/eventing/event-sourcing';
 import type { CreditRepository, PaymentRepository, UnitOfWork } from '../../application/ports/repositories.js';
+import { announceFailures } from '../../domain/collecting/failures.js';
 import { undecidedSinceOf } from '../../domain/collecting/processing.js';
 import { imbalanceOf } from '../../domain/balance/unbalanced-case.js';
 import { type Credit, type CreditEvent, evolveCredit } from '../../domain/credit.js';
@@ -7,6 +8,7 @@ import type { PaymentEvent } from '../../domain/events.js';
 import { evolve } from '../../domain/evolve.js';
 import type { PaymentState } from '../../domain/payment.js';
 import { timersAfter } from './follow-up-timers.js';
+import { failureCategory } from './internal-events.js';
 import { type PaymentRow, paymentView } from './payment-queries.js';
 
 export const paymentStreams: Projected<PaymentState, PaymentEvent, PaymentRow> = {
@@ -39,7 +41,17 @@ export class PostgresPaymentRepository
     return this.transactions.run(async (transaction) => {
       const stream = await this.transactions.stream(transaction, `${paymentStreams.category}-${orderId}`);
       if (stream.events.some(({ type }) => decisions.has(type))) await this.transactions.refresh(stream);
-      return super.change(orderId, decide);
+      let decided: readonly PaymentEvent[] = [];
+      const payment = await super.change(orderId, (state) => {
+        decided = decide(state);
+        return decided;
+      });
+      const failures = payment ? announceFailures(payment, decided) : [];
+      if (failures.length > 0) {
+        const failureStream = await this.transactions.stream(transaction, `${failureCategory}-${orderId}`);
+        this.transactions.append(transaction, failureStream, orderId, failures);
+      }
+      return payment;
     });
   }
 

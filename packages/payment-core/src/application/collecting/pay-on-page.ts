@@ -74,7 +74,7 @@ export class PayOnPage {
       : this.checkPage.current(before, checkout));
     const payment = await this.commitState(request.orderId, checkout, state);
 
-    const expiresAt = pageClosesAt(before, checkout);
+    const expiresAt = pageClosesAt(payment, checkout);
     if (payment.waived) return { url: request.returnUrl, expiresAt };
     const page = findPayablePage(payment, checkout);
     if (state.status === 'open' && page) return { url: page.url, expiresAt };

@@ -1,16 +1,18 @@
-import type { EventMetadata, PaymentEvent } from '../events.js';
+import type { EventMetadata, Failure, PaymentEvent } from '../events.js';
 import {
   type AtProvider,
   type Capture,
   type Checkout,
   conflict,
   labelOf,
+  type LeftPage,
   onlyProvider,
   type StoredPage,
   type StoredPayment,
 } from '../payment.js';
 import { expectChargeable, hasShrunkUnpaid, maxAttempts, recordCapture } from './attempts.js';
-import { pageClosed, waitForMoney, waitOnLeftPage } from './processing.js';
+import { describeFailure } from './failures.js';
+import { pageClosed, waitEndOf, waitForMoney, waitOnLeftPage } from './processing.js';
 import { isWaivable, waive, type WaiverLimits } from './waiver.js';
 
 /** What the gateway says about a payment page. */
@@ -21,15 +23,17 @@ export type PageState =
    * The customer has finished paying, and the money may take days, as with a direct debit. The order waits for up to
    * `PAYMENT_PROCESSING_MS`, and gets no other page meanwhile. From `open`, give the `pageId` that `read` takes. Without it, the
    * order does not wait and `open` is repeated, which charges again once the provider has forgotten the idempotency key.
+   *
+   * Give `instructionsUrl`, an http or https address, as long as the customer must still pay a slip or verify their account.
    */
-  | { readonly status: 'processing'; readonly pageId?: string | undefined }
+  | { readonly status: 'processing'; readonly pageId?: string | undefined; readonly instructionsUrl?: string | undefined }
   /** `capture` has the `amount` and `currency` that the provider took, and the `reference` that refunds need. */
   | { readonly status: 'paid'; readonly capture: Capture }
   /**
    * The page can never be paid, or its `processing` payment failed, and the customer may open another. The provider's own error
-   * for an unknown id means this too, but a bare status 404 does not.
+   * for an unknown id means this too, but a bare status 404 does not. Give a `reason` only if a payment failed. The customer sees it.
    */
-  | { readonly status: 'expired' }
+  | { readonly status: 'expired'; readonly reason?: string | undefined }
   /** Only from `open`: the provider will not open this page. Below its minimum amount, use the code `amount_too_small`. */
   | { readonly status: 'refused'; readonly code: string };
 
@@ -88,6 +92,8 @@ export interface PageReading extends AtProvider {
 export interface PageRules {
   readonly waiverLimits?: WaiverLimits | undefined;
   readonly processingMs?: number | undefined;
+  /** The milliseconds that a customer gets to pay in another way after a slow payment has failed. */
+  readonly expiry?: number | undefined;
 }
 
 /** Records the state of a payment page, once. Money counts even if its page is not the current one. */
@@ -96,13 +102,16 @@ export const recordPage = (
   reading: PageReading,
   state: PageChange,
   metadata: EventMetadata,
-  { waiverLimits, processingMs }: PageRules = {},
+  { waiverLimits, processingMs, expiry = 0 }: PageRules = {},
 ): readonly PaymentEvent[] => {
   const { checkoutId } = reading;
   const current = payment.checkout && isAbout(reading, payment.checkout) ? payment.checkout : undefined;
   const leftPage = payment.leftPages?.find((each) => isAbout(reading, each));
+  const providerReason = state.status === 'expired' ? state.reason : undefined;
+  const isFailure = payment.status === 'pending' && hasFailed(state, current, leftPage);
+  const failure = isFailure ? describeFailure(payment, providerReason, metadata, expiry) : undefined;
   const closed = (reason: string): readonly PaymentEvent[] =>
-    current || leftPage ? [pageClosed(checkoutId, reason, metadata)] : [];
+    current || leftPage ? [pageClosed(checkoutId, reason, metadata, failure)] : [];
   // The money may never come. If it comes later, an event of the gateway announces it, and it goes back.
   const closedIfOver = (): readonly PaymentEvent[] => {
     const now = Date.parse(metadata.time);
@@ -111,15 +120,17 @@ export const recordPage = (
   };
   switch (state.status) {
     case 'open':
-      return current ? recordOpenPage(current, state, metadata) : [];
+      return current ? recordOpenPage(current, state, metadata, failure) : [];
     case 'processing': {
-      if (leftPage) return waitOnLeftPage(payment, leftPage, metadata, processingMs);
+      const wait = { processingMs, instructionsUrl: state.instructionsUrl };
+      if (leftPage) return waitOnLeftPage(payment, leftPage, metadata, wait);
       const pageId = current?.page?.pageId ?? reading.pageId ?? state.pageId;
       if (!current || pageId === undefined) return closedIfOver();
-      return waitForMoney(payment, checkoutId, current.page ?? { pageId, url: '' }, metadata, processingMs);
+      return waitForMoney(payment, checkoutId, current.page ?? { pageId, url: '' }, metadata, wait);
     }
     case 'unclosed':
-      return closedIfOver();
+      // A failure may extend the time to pay, and the customer could then still use this page.
+      return failure ? closed('left') : closedIfOver();
     case 'left':
       return leftPage ? [] : closed('left');
     case 'paid': {
@@ -140,16 +151,26 @@ export const recordPage = (
 const isAbout = ({ checkoutId, pageId }: PageReading, checkout: Checkout): boolean =>
   checkout.checkoutId === checkoutId && (pageId === undefined || checkout.page === null || checkout.page.pageId === pageId);
 
+/** Whether money that was on its way will not come. A `reason` also tells of a payment that began and failed between two readings. */
+const hasFailed = (state: PageChange, current: Checkout | undefined, leftPage: LeftPage | undefined): boolean => {
+  if (state.status === 'processing' || state.status === 'paid') return false;
+  if (waitEndOf(current)) return true;
+  return state.status === 'expired' && (state.reason !== undefined || leftPage?.undecidedSince !== undefined);
+};
+
 const recordOpenPage = (
   { checkoutId, page }: Checkout,
   { pageId, url }: StoredPage,
   metadata: EventMetadata,
+  failure: Failure | undefined,
 ): readonly PaymentEvent[] => {
   if (!page) return [{ type: 'payment.checkout-opened', ...metadata, data: { pageId, url } }];
   if (!page.processingUntil) return [];
   // The payment failed, and the provider lets the customer try again. If we never got the page's address, they need a new page.
-  if (page.url === '') return [pageClosed(checkoutId, 'left', metadata)];
-  return [{ type: 'payment.checkout-opened', ...metadata, data: { ...page, processingUntil: null } }];
+  if (page.url === '') return [pageClosed(checkoutId, 'left', metadata, failure)];
+  return [
+    { type: 'payment.checkout-opened', ...metadata, data: { ...page, processingUntil: null, ...(failure && { failure }) } },
+  ];
 };
 
 /** The charge's refund gets this id, so no two charges may share it. A stored surplus does not say which id it took. */

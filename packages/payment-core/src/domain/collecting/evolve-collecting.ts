@@ -14,8 +14,10 @@ export const addCheckout = (payment: StoredPayment, event: PaymentEventOf<'payme
 
 export const setPage = (payment: StoredPayment, { time, data }: PaymentEventOf<'payment.checkout-opened'>): StoredPayment => {
   if (!payment.checkout) return payment;
-  const checkout = { ...payment.checkout, page: data };
-  return data.processingUntil ? { ...payment, checkout, processingSince: time } : { ...withoutWait(payment), checkout };
+  const { instructionsUrl, failure: _failure, ...page } = data;
+  const opened = { ...withoutWait(payment), checkout: { ...payment.checkout, page } };
+  if (!page.processingUntil) return opened;
+  return { ...opened, processingSince: payment.processingSince ?? time, ...(instructionsUrl && { instructionsUrl }) };
 };
 
 export const closeCheckout = (
@@ -33,7 +35,7 @@ export const closeCheckout = (
   return { ...ended, leftPages: [...others, left] };
 };
 
-const withoutWait = ({ processingSince: _since, ...payment }: StoredPayment): StoredPayment => payment;
+const withoutWait = ({ processingSince: _since, instructionsUrl: _url, ...payment }: StoredPayment): StoredPayment => payment;
 
 export const addAttempt = (payment: StoredPayment, { time, data }: PaymentEventOf<'payment.attempted'>): StoredPayment => {
   const attempt: PaymentAttempt = {

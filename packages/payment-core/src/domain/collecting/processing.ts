@@ -1,10 +1,19 @@
 // A customer has finished paying, but the money takes days, as with a direct debit. The page stays the payment's current one
 // meanwhile, so the order neither expires nor gets another page. The wait has no event type of its own, because instances of 0.5.0
 // could not read a payment that has one.
-import type { EventMetadata, PaymentEvent } from '../events.js';
+import { isPseudonym } from '@ordermill/contracts';
+import type { EventMetadata, Failure, PaymentEvent } from '../events.js';
 import type { Checkout, LeftPage, StoredPage, StoredPayment } from '../payment.js';
 
 export const defaultProcessingMs = 21 * 86_400_000;
+
+/** Some providers sign a new address for each answer, which must not make a payment's stream grow without limit. */
+const maxEventsForNewInstructions = 200;
+
+interface Wait {
+  readonly processingMs?: number | undefined;
+  readonly instructionsUrl?: string | undefined;
+}
 
 /** When the wait for the money on a page ends. Undefined if there is no such wait. */
 export const waitEndOf = (checkout: Checkout | null | undefined): string | undefined =>
@@ -16,10 +25,15 @@ export const waitForMoney = (
   checkoutId: string,
   page: StoredPage,
   metadata: EventMetadata,
-  processingMs = defaultProcessingMs,
+  wait: Wait,
 ): readonly PaymentEvent[] => {
-  if (!page.processingUntil) return [waitStarted(payment, page, metadata, processingMs)];
-  return page.processingUntil <= metadata.time ? [pageClosed(checkoutId, 'undecided', metadata)] : [];
+  if (!page.processingUntil) return [waitStarted(payment, page, metadata, wait)];
+  if (page.processingUntil <= metadata.time) return [pageClosed(checkoutId, 'undecided', metadata)];
+
+  const instructions = instructionsToStore(payment, wait);
+  if (instructions.instructionsUrl === payment.instructionsUrl) return [];
+  if (instructions.instructionsUrl && payment.version > maxEventsForNewInstructions) return [];
+  return [{ type: 'payment.checkout-opened', ...metadata, data: { ...page, ...instructions } }];
 };
 
 /**
@@ -30,11 +44,12 @@ export const waitOnLeftPage = (
   payment: StoredPayment,
   { page, undecidedSince, startedAt: _startedAt, ...request }: LeftPage,
   metadata: EventMetadata,
-  processingMs = defaultProcessingMs,
+  wait: Wait,
 ): readonly PaymentEvent[] => {
   if (undecidedSince !== undefined) return [];
   const { status, checkout } = payment;
   if (status !== 'pending' || waitEndOf(checkout)) {
+    const { processingMs = defaultProcessingMs } = wait;
     const isOver = Date.parse(request.expiresAt) + processingMs <= Date.parse(metadata.time);
     return isOver ? [pageClosed(request.checkoutId, 'undecided', metadata)] : [];
   }
@@ -42,7 +57,7 @@ export const waitOnLeftPage = (
     pageClosed(request.checkoutId, 'resumed', metadata),
     ...(checkout ? [pageClosed(checkout.checkoutId, 'left', metadata)] : []),
     { type: 'payment.checkout-requested', ...metadata, data: request },
-    waitStarted(payment, page, metadata, processingMs),
+    waitStarted(payment, page, metadata, wait),
   ];
 };
 
@@ -53,22 +68,23 @@ export const undecidedSinceOf = (payment: StoredPayment): string | undefined => 
 export const closeUndecidedCase = (payment: StoredPayment, metadata: EventMetadata): readonly PaymentEvent[] =>
   undecidedPagesOf(payment).map(({ checkoutId }) => pageClosed(checkoutId, 'unpaid', metadata));
 
-export const pageClosed = (checkoutId: string, reason: string, metadata: EventMetadata): PaymentEvent => ({
+export const pageClosed = (checkoutId: string, reason: string, metadata: EventMetadata, failure?: Failure): PaymentEvent => ({
   type: 'payment.checkout-closed',
   ...metadata,
-  data: { checkoutId, reason },
+  data: { checkoutId, reason, ...(failure && { failure }) },
 });
 
 const undecidedPagesOf = ({ leftPages = [] }: StoredPayment): readonly LeftPage[] =>
   leftPages.filter(({ undecidedSince }) => undecidedSince !== undefined);
 
 /** The wait never ends before the time to pay does, because the customer would then be asked to pay again. */
-const waitStarted = (
-  { expiresAt }: StoredPayment,
-  page: StoredPage,
-  metadata: EventMetadata,
-  processingMs: number,
-): PaymentEvent => {
-  const end = Math.max(Date.parse(metadata.time) + processingMs, Date.parse(expiresAt ?? metadata.time));
-  return { type: 'payment.checkout-opened', ...metadata, data: { ...page, processingUntil: new Date(end).toISOString() } };
+const waitStarted = (payment: StoredPayment, page: StoredPage, metadata: EventMetadata, wait: Wait): PaymentEvent => {
+  const { processingMs = defaultProcessingMs } = wait;
+  const end = Math.max(Date.parse(metadata.time) + processingMs, Date.parse(payment.expiresAt ?? metadata.time));
+  const data = { ...page, processingUntil: new Date(end).toISOString(), ...instructionsToStore(payment, wait) };
+  return { type: 'payment.checkout-opened', ...metadata, data };
 };
+
+/** Nobody should pay a slip for an order that no longer needs the money, and an erased order may get no new text. */
+const instructionsToStore = ({ status, userId }: StoredPayment, { instructionsUrl }: Wait): { instructionsUrl?: string } =>
+  instructionsUrl && status === 'pending' && !isPseudonym(userId) ? { instructionsUrl } : {};

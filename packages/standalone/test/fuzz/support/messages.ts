@@ -41,6 +41,7 @@ const dataOf: Readonly<Record<EventType, object>> = {
   'payment.confirmed': { ...charge, decision },
   'payment.confirmation-withdrawn': { ...charge, reference: 'transfer 7' },
   'payment.reconfirmed': charge,
+  'payment.processing-failed': { ...charge, providerReason: null, expiresAt: null },
   'payment.declined': { ...charge, decision },
   'payment.refunded': { ...charge, refundId: 'r1', reason: 'whim' },
   'payment.refund-failed': { ...charge, refundId: 'r1', code: 'declined', reason: 'whim' },

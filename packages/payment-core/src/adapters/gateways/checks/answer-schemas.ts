@@ -46,14 +46,26 @@ const capture = z
   .transform((money) => ({ ...money, amount: withAllDecimals(money.amount, money.currency) }))
   .refine(({ amount }) => Number(amount) > 0, { path: ['amount'], error: 'must be more than zero' });
 
-const endedPages = [z.object({ status: z.literal('paid'), capture }), z.object({ status: z.literal('expired') })] as const;
+// These two only inform the customer, so a bad value is dropped and does not keep the state of the page from being recorded.
+const reason = string.trim().min(1).pipe(text).optional().catch(undefined);
+const instructionsUrl = storable
+  .max(2_000)
+  .refine((url) => /^https?:\/\//i.test(url) && URL.canParse(url))
+  .transform((url) => new URL(url).href)
+  .optional()
+  .catch(undefined);
+
+const endedPages = [
+  z.object({ status: z.literal('paid'), capture }),
+  z.object({ status: z.literal('expired'), reason }),
+] as const;
 
 /** Some providers give the address only when they open a page. */
 export const knownPage = z.discriminatedUnion(
   'status',
   [
     z.object({ status: z.literal('open'), pageId: id, url: string }),
-    z.object({ status: z.literal('processing') }),
+    z.object({ status: z.literal('processing'), instructionsUrl }),
     ...endedPages,
   ],
   statusError('open, processing, paid or expired'),
@@ -66,7 +78,7 @@ export const openedPage = z.discriminatedUnion(
   'status',
   [
     z.object({ status: z.literal('open'), pageId: id, url: pageUrl }),
-    z.object({ status: z.literal('processing'), pageId: id.optional() }),
+    z.object({ status: z.literal('processing'), pageId: id.optional(), instructionsUrl }),
     z.object({ status: z.literal('refused'), code: text }),
     ...endedPages,
   ],

@@ -129,7 +129,8 @@ const stateOf = (session: Stripe.Checkout.Session): PageState => {
     const reference = typeof intent === 'string' ? intent : intent.id;
     return { status: 'paid', capture: { reference, amount: fromStripeAmount(units, currency), currency } };
   }
-  if (status === 'expired' || hasFailed(session)) return { status: 'expired' };
+  if (status === 'expired') return { status: 'expired' };
+  if (status === 'complete' && intent && typeof intent !== 'string') return stateOfSlowPayment(id, intent);
   return status === 'open' && url ? { status: 'open', pageId: id, url } : { status: 'processing', pageId: id };
 };
 
@@ -137,7 +138,24 @@ const stateOf = (session: Stripe.Checkout.Session): PageState => {
  * A session stays complete and unpaid both while a debit is under way and after it has failed, so only its intent shows the failure.
  * Nobody can pay a complete session again. In an open session, the same status of the intent only means that a card was declined.
  */
-const hasFailed = ({ status, payment_intent: intent }: Stripe.Checkout.Session): boolean => {
-  if (status !== 'complete' || !intent || typeof intent === 'string') return false;
-  return intent.status === 'requires_payment_method' || intent.status === 'canceled';
+const stateOfSlowPayment = (pageId: string, intent: Stripe.PaymentIntent): PageState => {
+  const { status, last_payment_error: error, next_action: action } = intent;
+  if (status === 'canceled') return { status: 'expired', reason: 'canceled' };
+  if (status === 'requires_payment_method')
+    return { status: 'expired', reason: error?.decline_code ?? error?.code ?? 'payment_failed' };
+  const instructionsUrl = action && findInstructions(action);
+  return { status: 'processing', pageId, ...(instructionsUrl && { instructionsUrl }) };
+};
+
+const findInstructions = (action: Stripe.PaymentIntent.NextAction): string | null | undefined => {
+  const slip =
+    action.multibanco_display_details ??
+    action.boleto_display_details ??
+    action.oxxo_display_details ??
+    action.konbini_display_details;
+  return (
+    slip?.hosted_voucher_url ??
+    action.verify_with_microdeposits?.hosted_verification_url ??
+    action.display_bank_transfer_instructions?.hosted_instructions_url
+  );
 };

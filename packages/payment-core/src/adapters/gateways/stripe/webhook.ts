@@ -57,7 +57,7 @@ const verifiedEvent = (body: Buffer, signature: string, secret: string): Stripe.
   }
 };
 
-const attemptEvents = /^payment_intent\.(succeeded|payment_failed)$/;
+const attemptEvents = /^payment_intent\.(succeeded|processing|payment_failed)$/;
 const checkoutEvents = /^checkout\.session\./;
 const reportEvents = /^(refund\.|charge\.(refund|dispute))/;
 

@@ -84,7 +84,7 @@ describe('Stripe Checkout @long', () => {
         expect(await service.settled(id)).to.not.have.property('processingSince');
       }
       expect((await service.paymentOf(id)).attempts.at(-1)).to.include({ reason: 'paid at the provider' });
-      expect(await typesOf(id)).to.deep.equal(['requested', 'confirmed']);
+      expect(await typesOf(id)).to.deep.equal(['requested', 'processing-failed', 'confirmed']);
     });
 
   it('returns a debit that arrives after its order was cancelled', async () => {

@@ -29,17 +29,23 @@ describe('StripePages', () => {
     return page.status === 'open' ? { checkout, page, pageId: page.pageId } : expect.fail(page.status);
   };
 
-  for (const [intentStatus, status] of [
+  it('gives the address of a slip that the customer must still pay', async () => {
+    const { pageId } = await open();
+    const instructionsUrl = stripe.sessions.issueSlip(pageId);
+    expect(await pages().read(pageId)).to.deep.equal({ status: 'processing', pageId, instructionsUrl });
+  });
+
+  for (const [intentStatus, status, reason] of [
     ['processing', 'processing'],
     ['requires_action', 'processing'], // a voucher that is paid in a store, or a bank account that must be verified
-    ['requires_payment_method', 'expired'],
-    ['canceled', 'expired'],
+    ['requires_payment_method', 'expired', 'insufficient_funds'],
+    ['canceled', 'expired', 'canceled'],
   ] as const)
     it(`reports a complete session as ${status} if its intent has the status ${intentStatus}`, async () => {
       const { checkout, pageId } = await open();
       stripe.sessions.startDebit(pageId);
       stripe.objects.changeDebit(stripe.sessions.of(checkout.orderId)[0]?.payment_intent ?? '', intentStatus);
-      const expected = status === 'processing' ? { status, pageId } : { status };
+      const expected = status === 'processing' ? { status, pageId } : { status, reason };
       expect(await pages().read(pageId)).to.deep.equal(expected);
       expect(await pages().close(pageId)).to.deep.equal(expected);
       expect(await pages().open(checkout)).to.deep.equal(expected);
