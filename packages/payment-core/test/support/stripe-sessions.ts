@@ -13,6 +13,8 @@ type Session = Pick<
 export class StripeSessions {
   /** What each session was created with. */
   readonly forms = new Map<string, Form>();
+  /** For a test that moves the shop's clock, because a session must expire within a day. */
+  clockAheadMs = 0;
   private readonly sessions = new Map<string, Session>();
 
   constructor(
@@ -21,7 +23,7 @@ export class StripeSessions {
   ) {}
 
   create(form: Form, origin: URL): Answer {
-    const created = Math.floor(Date.now() / 1_000);
+    const created = Math.floor((Date.now() + this.clockAheadMs) / 1_000);
     const expiresAt = Number(form['expires_at']);
     const amount = Number(form['line_items[0][price_data][unit_amount]']) * Number(form['line_items[0][quantity]']);
     if (form['mode'] !== 'payment' || !form['success_url'] || !amount) return invalid('parameter_missing');
