@@ -20,6 +20,7 @@ const SUITES = {
   timers: '10,000 and 100,000 timers that are due at once',
   fairness: "a new tenant's wait behind 100 and 100,000 jobs of another",
   jobs: 'workers with and without group, priorityBy and trackJobs, against pg-boss',
+  drain: 'a backlog in RabbitMQ, against amqplib with the same transaction',
   shop: 'a storefront and a warehouse at the gateway',
   replicas: 'the delay of an order in a quiet shop, with one and two replicas',
   lifecycle: 'from POST /api/orders to the delivered order and its voucher',
@@ -41,13 +42,14 @@ const usage = `Measures Ordermill against hand-written code and other libraries,
 
 Usage: npm run bench -- [SUITE...] [--rounds N] [--size N] [--long] [--last-release] [--pooler] [--json FILE] [--write]
 
-  --rounds N      rounds of each suite (default 5)
+  --rounds N      rounds of each suite (default 5); jobs and drain run three short rounds for each
   --size N        orders or messages per round (default: each suite has its own)
   --long          growth: also measure after ten times as many orders
-  --last-release  shop, replicas: also run the last release, and compare
+  --last-release  shop, replicas, jobs, drain: also run the last release, and compare
   --pooler        shop, replicas: also run behind PgBouncer, and compare
   --json FILE     write the results to FILE
-  --write         replace the results of these suites in docs/benchmarks.md or packages/bench/README.md
+  --write         replace the results of these suites in docs/benchmarks.md or packages/bench/README.md,
+                  without the comparisons of --last-release and --pooler
   --help          show this
 
 ${Object.entries(SUITES)
@@ -80,8 +82,6 @@ const readOptions = () => {
     if (!Object.hasOwn(SUITES, name)) throw new Error(`"${name}" is not a suite. Suites: ${Object.keys(SUITES).join(', ')}`);
   const names = positionals.length > 0 ? positionals : Object.keys(SUITES);
   const lastRelease = values['last-release'];
-  if ((lastRelease || values.pooler) && values.write)
-    throw new Error('--write publishes only current figures. To save a run with --last-release or --pooler, use --json');
   return { ...values, names, lastRelease, rounds: whole('rounds', values.rounds), size: whole('size', values.size) };
 };
 

@@ -3,11 +3,12 @@ import { backOffice } from './suites/back-office.js';
 import { backlog, held, timers } from './suites/backlog.js';
 import { consume } from './suites/consume.js';
 import { consumerSuites } from './suites/consumers.js';
+import { fairness } from './suites/fairness.js';
 import { firstStart } from './suites/first-start.js';
 import { growth } from './suites/growth.js';
 import { handle } from './suites/handle.js';
 import { idle } from './suites/idle.js';
-import { fairness, jobs } from './suites/jobs.js';
+import { drain, jobs } from './suites/jobs.js';
 import { lifecycle } from './suites/lifecycle.js';
 import { place } from './suites/place.js';
 import { publish } from './suites/publish.js';
@@ -30,6 +31,7 @@ export const suites = {
   timers,
   fairness,
   jobs,
+  drain,
   shop,
   replicas,
   lifecycle,

@@ -11,7 +11,13 @@ const maxColumns = 4;
 export const updateDocument = (text: string, { conditions, results }: BenchReport): string => {
   let updated = text;
   for (const { suite, checks, error } of results)
-    if (error === undefined) updated = replaceBlock(updated, suite, `: ${conditions}`, buildTables(checks));
+    if (error === undefined)
+      updated = replaceBlock(
+        updated,
+        suite,
+        `: ${conditions}`,
+        buildTables(checks.filter(({ isUnpublished }) => !isUnpublished)),
+      );
   const runs = new Map<string, string[]>();
   for (const [, suite = '', run = ''] of updated.matchAll(/<!-- ([\w-]+): (.*) -->/g))
     runs.set(run, [...(runs.get(run) ?? []), suite]);

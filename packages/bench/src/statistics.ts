@@ -28,6 +28,8 @@ export interface Check {
   /** What was measured. Results without it compare contenders, or belong to a suite that has only one. */
   readonly contender?: string;
   readonly target?: string;
+  /** The tables of the docs leave it out. */
+  readonly isUnpublished?: boolean;
   readonly met: boolean;
   /** One for each round. */
   readonly values: readonly number[];
@@ -39,12 +41,17 @@ export const figure = (unit: string, values: readonly number[], digits = 2): Che
   return { result: `${shown} ${unit}`, shown, unit, met: true, values };
 };
 
-/** The results of one contender, by their units. Numbers below 100 get one decimal. */
+/** The results of one contender, by their units. Numbers below 100 get one decimal, and fractions get two. */
 export const figuresOf = (contender: string, results: Readonly<Record<string, readonly number[]>>): Check[] =>
   Object.entries(results).map(([unit, values]) => {
-    const check = figure(unit, values, median(values) < 100 ? 1 : 0);
+    const middle = median(values);
+    const decimals = middle > 0 && middle < 1 ? 2 : 1;
+    const check = figure(unit, values, middle < 100 ? decimals : 0);
     return { ...check, contender, result: `${check.result}, ${contender}` };
   });
+
+/** For comparisons that only some runs make, such as that with the last release. */
+export const unpublished = (checks: readonly Check[]): Check[] => checks.map((check) => ({ ...check, isUnpublished: true }));
 
 /** Passes when the median is at least `least`. */
 export const atLeast = (least: number, unit: string, values: readonly number[]): Check => ({

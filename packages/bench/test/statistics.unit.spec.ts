@@ -4,7 +4,7 @@ import { repository } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { checkEffects } from '../src/queues/trial.js';
 import { hasBlock, suites, updateDocument } from '../src/index.js';
-import { atLeast, atMost, figuresOf, median, percentile, ratios, spread } from '../src/statistics.js';
+import { atLeast, atMost, figuresOf, median, percentile, ratios, spread, unpublished } from '../src/statistics.js';
 
 describe('statistics of benchmarks', () => {
   it('take the middle value, or the mean of the two middle values', () => {
@@ -52,6 +52,17 @@ describe('statistics of benchmarks', () => {
       .to.include('| ours | 1.0 | 2.0 | 3.0 | 4.0 |\n| theirs |  | 6.0 |  |  |\n\n| contender | e |')
       .and.include('| ours | 500 |')
       .and.not.include('| result |');
+  });
+
+  it('leave a comparison with the last release out of the tables', () => {
+    const checks = [
+      ...figuresOf('ours', { a: [0.04] }),
+      ...unpublished([...figuresOf('released', { a: [2] }), atLeast(1, '× released', [2])]),
+    ];
+    const page = '<!-- conditions -->\n<!-- end -->\n<!-- jobs -->\n<!-- end -->';
+    expect(updateDocument(page, { conditions: 'Monday.', results: [{ suite: 'jobs', checks }] }))
+      .to.include('| ours | 0.04 |')
+      .and.not.include('released');
   });
 
   it('have their place on exactly one page', () => {

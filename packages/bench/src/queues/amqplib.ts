@@ -1,9 +1,17 @@
 import { connect, type ConsumeMessage } from 'amqplib';
+import pLimit from 'p-limit';
 import { consumeInBatches, inBatches } from '../baselines/batches.js';
 import { reaches } from '../load.js';
 import { batchSize, concurrency, type Contender, handleOnce, type Message, writeOnce } from './contender.js';
 
-const messageOf = ({ content }: ConsumeMessage): Message => JSON.parse(content.toString()) as Message;
+/** As many as Ordermill prefetches while its handlers are fast. */
+const prefetchOfBacklog = 200;
+
+/** A backlog has the same CloudEvents as Ordermill's. */
+const messageOf = ({ content }: ConsumeMessage): Message => {
+  const body = JSON.parse(content.toString()) as Message & { readonly data?: Message };
+  return body.data ?? body;
+};
 
 /** By hand. The producer stores each message in an outbox, publishes it from memory after the commit, and deletes it after the confirm. */
 export const contender: Contender = {
@@ -11,15 +19,25 @@ export const contender: Contender = {
     const connection = await connect(setup.brokerUrl, { noDelay: true });
     const channel = await connection.createChannel();
     await channel.assertQueue(setup.name, { arguments: { 'x-queue-type': 'quorum' } });
-    if (setup.handler === 'batch')
+    if (setup.handler === 'batch') {
       await consumeInBatches(channel, setup.name, batchSize, (batch) => writeOnce(pool, batch.map(messageOf)));
-    else {
-      await channel.prefetch(concurrency);
-      await channel.consume(setup.name, (message) => {
-        if (message) void handleOnce(setup, pool, messageOf(message)).then(() => channel.ack(message));
-      });
+      return () => connection.close();
     }
-    return () => connection.close();
+    const limit = pLimit(setup.slots ?? Infinity);
+    await channel.prefetch(setup.hasBacklog ? prefetchOfBacklog : concurrency);
+    const handle = async (message: ConsumeMessage): Promise<void> => {
+      await handleOnce(setup, pool, messageOf(message));
+      channel.ack(message);
+    };
+    await channel.consume(setup.name, (message) => {
+      if (message) void limit(handle, message);
+    });
+    return async () => {
+      // A message whose acknowledgement is not sent would return in the next round.
+      await reaches(0, () => Promise.resolve(-limit.activeCount));
+      await channel.close();
+      await connection.close();
+    };
   },
 
   produce: async ({ name, brokerUrl }, pool) => {

@@ -1,15 +1,32 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
-import type { Setup } from './contender.js';
-import type { ContenderName } from './contenders.js';
+import { copyIntoRelease } from '../last-release.js';
+import type { Contender, Setup } from './contender.js';
+import type { ContenderName, loadContender } from './contenders.js';
+
+/** What a consumer has used since its last start. */
+export interface Usage {
+  /** `Date.now()` when its pool was open. */
+  readonly startedAt: number;
+  /** To PostgreSQL, on all its connections. */
+  readonly roundTrips: number;
+  /** The most memory that the process has ever had. */
+  readonly peakMb: number;
+}
 
 /** The consumer of a contender. One process serves many measurements, so that V8 compiles its code once. */
 export class ConsumerProcess {
   private readonly child: ChildProcess;
   private readonly exited: Promise<unknown>;
+  private readonly modules: URL;
 
-  constructor(readonly name: ContenderName) {
-    this.child = fork(new URL('consumer-program.js', import.meta.url), [name]);
+  /** With `release`, Ordermill is the library of that release. */
+  constructor(
+    readonly name: ContenderName,
+    release?: string,
+  ) {
+    this.modules = release === undefined ? new URL('../', import.meta.url) : copyIntoRelease(release);
+    this.child = fork(new URL('queues/consumer-program.js', this.modules), [name]);
     this.exited = once(this.child, 'exit');
   }
 
@@ -17,12 +34,17 @@ export class ConsumerProcess {
     return this.child.pid;
   }
 
+  /** Loads the same library into this process, because a newer producer would migrate the consumer's database. */
+  async loadContender(): Promise<Contender> {
+    const loaded = (await import(new URL('queues/contenders.js', this.modules).href)) as { loadContender: typeof loadContender };
+    return loaded.loadContender(this.name);
+  }
+
   async start(setup: Setup): Promise<void> {
     await this.ask(setup);
   }
 
-  /** Resolves with the most memory that the process has had, in MB. */
-  stop(): Promise<number> {
+  stop(): Promise<Usage> {
     return this.ask('stop');
   }
 
@@ -36,8 +58,8 @@ export class ConsumerProcess {
     await this.exited;
   }
 
-  private async ask(request: Setup | 'stop'): Promise<number> {
+  private async ask(request: Setup | 'stop'): Promise<Usage> {
     this.child.send(request);
-    return Number((await this.during(once(this.child, 'message')))[0]);
+    return (await this.during(once(this.child, 'message')))[0] as Usage;
   }
 }

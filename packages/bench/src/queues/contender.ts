@@ -86,20 +86,26 @@ export const write = (
 ): Promise<unknown> =>
   tx.query('insert into effects (n, started) select unnest($1::integer[]), $2', [messages.map(({ n }) => n), started]);
 
-/** Writes the rows of messages that were not handled before, in one statement. */
+/** Writes the rows of messages that were not handled before, in one prepared statement. */
 export const writeOnce = (pool: Pool, messages: readonly Message[], started = now()): Promise<unknown> =>
-  pool.query(
-    `with added as (insert into handled select unnest($1::integer[]) on conflict do nothing returning n)
+  pool.query({
+    name: 'write-once',
+    text: `with added as (insert into handled select unnest($1::integer[]) on conflict do nothing returning n)
      insert into effects (n, started) select n, $2 from added`,
-    [messages.map(({ n }) => n), started],
-  );
+    values: [messages.map(({ n }) => n), started],
+  });
 
 /** Records the message as handled and writes its row in a transaction, as a handler with effects of its own must. */
 const writeInTransaction = async (pool: Pool, message: Message, started: number): Promise<void> => {
   const tx = await pool.connect();
   try {
     await tx.query('begin');
-    const added = await tx.query('insert into handled values ($1) on conflict do nothing', [message.n]);
+    // Prepared, like Ordermill's inbox statement.
+    const added = await tx.query({
+      name: 'add-handled',
+      text: 'insert into handled values ($1) on conflict do nothing',
+      values: [message.n],
+    });
     if (added.rowCount === 1) await write(tx, [message], started);
     await tx.query('commit');
   } finally {

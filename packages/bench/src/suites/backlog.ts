@@ -1,16 +1,11 @@
-import { withChannel } from '@ordermill/eventing/testing';
 import { reaches } from '../load.js';
-import { createEvents, publishRaw } from '../messages.js';
-import { ConsumerProcess } from '../queues/consumer-process.js';
-import type { Message, Workload } from '../queues/contender.js';
 import { loadContender } from '../queues/contenders.js';
-import { messageOf, takeEffects, type Trial, untilRows, withTrial } from '../queues/trial.js';
-import { type Bench, compare, type Suite } from '../run.js';
+import { fill, type Queue, withQueue } from '../queues/stored-queue.js';
+import { messageOf, takeEffects, type Trial, untilRows } from '../queues/trial.js';
+import { compare, type Suite } from '../run.js';
 import { atLeast, atMost, type Check, figure, median, ratios } from '../statistics.js';
 
-interface Queue extends Trial {
-  readonly consumer: ConsumerProcess;
-}
+const contender = 'Ordermill';
 
 type Figures = Record<'messages/s' | 'MB', readonly number[]>;
 
@@ -18,9 +13,9 @@ type Figures = Record<'messages/s' | 'MB', readonly number[]>;
 export const backlog: Suite = (bench) => {
   const count = bench.size ?? 3_000;
   const most = bench.size === undefined ? 1_000_000 : 100 * bench.size;
-  return withQueue(bench, 'few', { handler: 'batch' }, (few) =>
-    withQueue(bench, 'many', { handler: 'batch' }, (many) =>
-      withQueue(bench, 'single', { handler: 'single' }, async (single) => {
+  return withQueue(bench, 'few', { contender, handler: 'batch' }, (few) =>
+    withQueue(bench, 'many', { contender, handler: 'batch' }, (many) =>
+      withQueue(bench, 'single', { contender, handler: 'single' }, async (single) => {
         for (const queue of [few, many, single]) await workOff(queue, count); // until V8 has compiled the code
         const results = await compare(bench, {
           onBatch: () => workOff(few, count),
@@ -46,7 +41,7 @@ export const backlog: Suite = (bench) => {
 export const held: Suite = (bench) => {
   const count = bench.size ?? 2_000;
   const heldCount = 50 * count;
-  const workload = { handler: 'batch', ordered: true } as const;
+  const workload = { contender, handler: 'batch', ordered: true } as const;
   return withQueue(bench, 'free', workload, (free) =>
     withQueue(bench, 'holding', workload, async (holding) => {
       const { consumer, setup, pool } = holding;
@@ -69,7 +64,7 @@ export const timers: Suite = async (bench) => {
   const count = bench.size ?? 10_000;
   const [few, many] = [count, 10 * count].map((number) => number.toLocaleString('en-US'));
   const measure = (kind: 'default' | 'named'): Promise<readonly Check[]> =>
-    withQueue(bench, kind, { handler: 'single', timers: kind }, async (queue) => {
+    withQueue(bench, kind, { contender, handler: 'single', timers: kind }, async (queue) => {
       await workOff(queue, Math.min(count, 1_000)); // until V8 has compiled the code
       const rates = (await compare(bench, { [kind]: () => workOff(queue, count) }))[kind]?.['messages/s'] ?? [];
       const once = await workOff(queue, 10 * count);
@@ -90,39 +85,6 @@ const cost = (what: string, large: Figures, small: Figures) => [
     0,
   ),
 ];
-
-/** Runs `use` with a queue whose consumer has a process of its own, and is stopped. */
-const withQueue = <Result>(
-  bench: Bench,
-  name: string,
-  workload: Workload,
-  use: (queue: Queue) => Promise<Result>,
-): Promise<Result> => {
-  const run = async (trial: Trial): Promise<Result> => {
-    const consumer = new ConsumerProcess('Ordermill');
-    try {
-      await consumer.start(trial.setup);
-      await consumer.stop();
-      return await use({ ...trial, consumer });
-    } finally {
-      await consumer.end();
-    }
-  };
-  return withTrial(bench, workload, run, name);
-};
-
-const eventsInMemory = 50_000;
-
-const fill = ({ setup }: Trial, count: number, dataOf: (n: number) => Message): Promise<void> =>
-  withChannel(setup.brokerUrl, async (channel) => {
-    for (let first = 0; first < count; first += eventsInMemory) {
-      const events = createEvents(Math.min(eventsInMemory, count - first)).map((event, n) => {
-        const data = dataOf(first + n);
-        return { ...event, subject: data.subject, data };
-      });
-      await publishRaw(channel, `${setup.name}.events`, events);
-    }
-  });
 
 const setTimers = async ({ setup, pool }: Trial, count: number): Promise<void> => {
   const producer = await (await loadContender('Ordermill')).produce(setup, pool);
@@ -154,7 +116,7 @@ const workOff = async (queue: Queue, count: number) => {
   await consumer.start(setup);
   await consumer.during(reaches(count, () => lastPlace(queue).then((place) => place - before)));
   await consumer.during(untilRows(pool, 'effects', count));
-  const MB = await consumer.stop();
+  const { peakMb: MB } = await consumer.stop();
   const effects = await takeEffects(queue, count);
   return { 'messages/s': (count * 1_000) / Math.max(1, Number(effects.at(-1)?.written) - Number(effects[0]?.written)), MB };
 };

@@ -6,8 +6,8 @@ import { type Bench, compare, type Suite } from '../run.js';
 import { atLeast, atMost, figuresOf, ratios } from '../statistics.js';
 
 /** V8 needs about 10,000 messages to optimize the larger libraries. The second step is shorter for a slow contender. */
-const warmUp = { first: 2_000, second: 8_000, seconds: 12 };
-const measuredSeconds = 6;
+const warmUp = { first: 2_000, second: 8_000, seconds: 6 };
+const measuredSeconds = 4;
 
 /** Sends traffic through each contender. Without a count, each gets as many messages as its warm-up suggests for `measuredSeconds`. */
 const race = async <Name extends ContenderName>(

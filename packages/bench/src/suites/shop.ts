@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { archiveName, releasesWith, repository, unpackRelease } from '@ordermill/testbed';
+import { repository, unpackRelease } from '@ordermill/testbed';
+import { lastRelease as release } from '../last-release.js';
 import { type Bench, compare } from '../run.js';
 import type { OrderTimes } from '../shop/clients.js';
 import { type RunningShop, type ShopSetup, withShop } from '../shop/shops.js';
-import { atLeast, atMost, type Check, figuresOf, median, ratios } from '../statistics.js';
+import { atLeast, atMost, type Check, figuresOf, median, ratios, unpublished } from '../statistics.js';
 import { cpuSeconds, memoryMb } from '../usage.js';
 
-const release = releasesWith(archiveName).at(-1) ?? '';
 const clients = 16;
 const defaultOrders = 600;
 /** A storefront polls rarely. Single orders are polled often, so that their delay can be measured. */
@@ -23,15 +23,17 @@ export const shop = async (bench: Bench): Promise<readonly Check[]> => {
     checks.push(...figuresOf(mode, current));
     if (pooled) {
       const share = ratios(pooled['orders/s'], current['orders/s']);
-      checks.push(...figuresOf(`${mode}, behind PgBouncer`, { ...pooled, '× the direct rate': share }));
+      checks.push(...unpublished(figuresOf(`${mode}, behind PgBouncer`, { ...pooled, '× the direct rate': share })));
     }
     if (!released) continue;
     const rates = ratios(current['orders/s'], released['orders/s']);
     const delays = ratios(current['ms to confirm a single order'], released['ms to confirm a single order']);
     checks.push(
-      ...figuresOf(`${mode}, ${release}`, released),
-      atLeast(1, `× the rate of ${release}, ${mode}`, rates),
-      atMost(1, `× the time of ${release} to confirm a single order, ${mode}`, delays),
+      ...unpublished([
+        ...figuresOf(`${mode}, ${release}`, released),
+        atLeast(1, `× the rate of ${release}, ${mode}`, rates),
+        atMost(1, `× the time of ${release} to confirm a single order, ${mode}`, delays),
+      ]),
     );
   }
   return checks;
@@ -47,8 +49,8 @@ export const replicas = async (bench: Bench): Promise<readonly Check[]> => {
     const setup = { mode: 'separate processes', replicas: count } as const;
     const { current, released, pooled } = await measureShops(bench, setup, bench.size ?? 400, measureQuietShop);
     checks.push(...figuresOf(name, current));
-    if (pooled) checks.push(...figuresOf(`${name}, behind PgBouncer`, pooled));
-    if (released) checks.push(...figuresOf(`${name}, ${release}`, released));
+    if (pooled) checks.push(...unpublished(figuresOf(`${name}, behind PgBouncer`, pooled)));
+    if (released) checks.push(...unpublished(figuresOf(`${name}, ${release}`, released)));
   }
   return checks;
 };

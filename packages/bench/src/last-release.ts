@@ -1,0 +1,15 @@
+import { cpSync, existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { archiveName, releasesWith, repository, unpackRelease } from '@ordermill/testbed';
+
+export const lastRelease: string = releasesWith(archiveName).at(-1) ?? '';
+
+/** Copies this package into a release, where its imports resolve to that release's library. Returns the folder of the copy's modules. */
+export const copyIntoRelease = (release: string): URL => {
+  const copy = join(unpackRelease(release), 'bench');
+  if (!existsSync(copy))
+    for (const path of ['package.json', 'dist/src'])
+      cpSync(join(repository, 'packages/bench', path), join(copy, path), { recursive: true });
+  return pathToFileURL(join(copy, 'dist/src/'));
+};
