@@ -25,11 +25,9 @@ export const paymentAttempt = z.object({
   withdrawnAt: timestamp
     .exactOptional()
     .meta({ description: 'Only for money that an admin recorded by mistake and took back. The attempt is then `declined`.' }),
-  failure: paymentFailure
-    .exactOptional()
-    .meta({
-      description: 'Only for a slow payment that failed, such as a direct debit. `createdAt` is the time of the failure.',
-    }),
+  failure: paymentFailure.exactOptional().meta({
+    description: 'Only for a slow payment that failed, such as a direct debit. `createdAt` is the time of the failure.',
+  }),
   repaid: decimal
     .exactOptional()
     .meta({ description: 'Only for money that an admin recorded after a lost dispute: its amount.' }),
@@ -137,11 +135,9 @@ export const paymentResponse = z.object({
   failure: paymentFailure.extend({ createdAt: timestamp }).exactOptional().meta({
     description: 'The newest slow payment that failed. Absent while another one is processing, and once the order is paid.',
   }),
-  repayable: decimal
-    .exactOptional()
-    .meta({
-      description: 'Only for admins, after a lost dispute: the amount that `confirm` records if the customer pays again.',
-    }),
+  repayable: decimal.exactOptional().meta({
+    description: 'Only for admins, after a lost dispute: the amount that `confirm` records if the customer pays again.',
+  }),
   refundable: decimal
     .exactOptional()
     .meta({ description: 'Only for admins, once the customer has paid again after a lost dispute: what can still be refunded.' }),
@@ -171,7 +167,7 @@ export const confirmBody = z.strictObject({
     .meta({ description: 'Identifies the money that you received, for example the id of a bank transfer.' }),
   amount: priceInput.optional().meta({
     description:
-      'How much has arrived, by default all that is due. Only an open invoice or a withdrawn payment takes less, if items were cancelled or returned. The rest is then waived.',
+      'How much has arrived, by default all that is due. Only an open invoice or a withdrawn payment takes less, if items were cancelled or returned. The rest is then waived, and a difference from the price of the kept goods opens the case `unbalanced`.',
   }),
   late: z
     .boolean()
@@ -338,7 +334,7 @@ export const paymentOperations = {
     tag: 'Payments',
     summary: 'Record money received elsewhere',
     description:
-      'For manual orders that were paid, for example, by bank transfer or in cash, and for orders on credit whose invoice was paid. Repeating the reference changes nothing, but with another amount it is refused. You return such money yourself: your own refund counts at once, and a cancellation or a return opens a refund that you record as paid. Money for a cancelled order needs `late`. Record any other money that is not due as a surplus.',
+      'For manual orders that were paid, for example, by bank transfer or in cash, and for orders on credit whose invoice was paid. Repeating the reference changes nothing, but with another amount it is refused. You return such money yourself: your own refund counts at once, and a cancellation or a return opens a refund that you record as paid. After a lost dispute, it records the amount `repayable` once, unless the order is cancelled. Money for a cancelled order needs `late`. Record any other money that is not due as a surplus.',
     access: 'admin',
     params,
     body: confirmBody,
@@ -380,7 +376,7 @@ export const paymentOperations = {
     tag: 'Payments',
     summary: 'Withdraw money that was recorded by mistake',
     description:
-      'Takes back a transfer or cash payment while it has no refund, and adds a `payment_reversal` to the ledger. The payment waits for money again, and does not expire. The order keeps its status, but its unsent goods are held until it is paid. If goods have left, a case opens. An order on credit gets its open invoice back instead.',
+      'Takes back a transfer or cash payment while it has no refund, and adds a `payment_reversal` to the ledger. The payment waits for money again, and does not expire. The order keeps its status, but its unsent goods are held until it is paid. If goods have left, a case opens. An order on credit gets its open invoice back instead. Withdrawing money that was paid after a lost dispute only reopens the case of that dispute.',
     access: 'admin',
     params,
     body: z.strictObject({

@@ -22,6 +22,11 @@ const surplus = z.boolean().exactOptional().meta({
   description: 'True for money that never paid the order, such as a second payment. No `payment.confirmed` announced it.',
 });
 
+const repayment = z.boolean().exactOptional().meta({
+  description:
+    'True for money that the customer paid again after a lost dispute. `amount` is that money, and the order does not change.',
+});
+
 const email = personal(textLike('ada@example.org'))
   .exactOptional()
   .meta({ description: 'The email address of the customer, for the payment gateway.' });
@@ -80,6 +85,7 @@ export const paymentEvents = {
       reference: code.nullable().default(null),
       waived,
       provider,
+      repayment,
     }),
     {
       description: 'The money was received, or a payment policy approved the order.',
@@ -94,6 +100,7 @@ export const paymentEvents = {
     payment.extend({
       reference: codeLike('transfer 2026-0147'),
       onCredit: z.boolean().exactOptional().meta({ description: 'True if the order is on credit again, and so is not held.' }),
+      repayment,
     }),
     {
       description: 'An admin took back a transfer or cash payment that was recorded by mistake. The order is not paid.',

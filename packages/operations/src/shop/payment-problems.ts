@@ -77,7 +77,7 @@ const explainCase = (found: PaymentCase): string => {
   if (direction === 'holds_too_much')
     return `The shop holds ${money} that should have gone back to the customer. On the page of the order, refund it or close the case.`;
   if (direction === 'holds_too_little')
-    return `The shop is short of ${money}, because more has gone back than was meant. Check the refunds at the payment gateway, and settle it with the customer. Then close the case on the page of the order.`;
+    return `The shop is short of ${money}, because too much has gone back or too little was recorded. Check the payment and its refunds, and settle it with the customer. On the page of the order, correct the recorded amount or close the case.`;
   if (groupOf(found) === undecidedCase)
     return `The payment of ${money} has neither arrived nor failed in time. Look it up at the payment gateway. If you no longer expect it, close the case on the page of the order.`;
   if (kind === 'payment')
@@ -88,7 +88,7 @@ const explainCase = (found: PaymentCase): string => {
     return `A lost dispute was won later, so the customer may be owed ${money}. On the page of the order, refund it or close the case.`;
   if (kind === 'dispute') {
     if (reason === endedDisputeCases.lost)
-      return `A chargeback has taken ${money}. If the customer has the goods, appeal or ask them for the money. Then close the case on the page of the order.`;
+      return `A chargeback has taken ${money}. If the customer has the goods, appeal or ask them for the money. On the page of the order, record it or close the case.`;
     if (answered) return `The payment of ${money} is disputed${why}. The dispute is answered, and the bank is reviewing it.`;
     const deadline = dueBy === null ? '' : ` by ${dueBy.slice(0, 16).replace('T', ' ')} UTC`;
     const effect = refundable ? 'Refunds are still sent.' : 'No refund starts until the dispute ends.';

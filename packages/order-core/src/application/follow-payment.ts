@@ -17,11 +17,11 @@ export class FollowPayment {
 
   async withdrawn(
     orderId: string,
-    { onCredit }: EventData<'payment.confirmation-withdrawn'>,
+    { onCredit, repayment }: EventData<'payment.confirmation-withdrawn'>,
     paymentVersion: number,
   ): Promise<void> {
-    // An order on credit is sent before it is paid.
-    if (onCredit) return;
+    // An order on credit is sent before it is paid, and after a lost dispute an admin has decided about the goods.
+    if (onCredit || repayment) return;
     await this.steps.take(orderId, { type: 'hold-until-paid', paymentVersion });
   }
 

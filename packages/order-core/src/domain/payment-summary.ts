@@ -37,7 +37,7 @@ export interface PaymentSummary extends Readonly<OrderPayment> {
   readonly lostDisputes: readonly { readonly disputeId: string; readonly paymentVersion: number }[];
   /** What has become of the refunds for cancellations and returns, where the payment service has said so. A discarded one has the amount 0. */
   readonly itemRefunds?: readonly ItemRefund[];
-  /** True while `refunded` includes a lost dispute. */
+  /** True while `refunded` includes a lost dispute that the customer has not repaid. */
   readonly hasLoss?: true;
   /** Whether the payment has changed in a way that does not change the version of the order. */
   readonly hasOwnChanges: boolean;
@@ -66,6 +66,8 @@ interface Payment extends Pick<PaymentSummary, 'status' | 'lostDisputes' | 'hasO
   /** It counts again if the payment of the invoice is withdrawn. */
   readonly creditApproval?: EventData<'payment.confirmed'>;
   readonly isWithdrawn: boolean;
+  /** What the customer has paid again, and the disputes that were lost by then. */
+  readonly repayment?: { readonly minor: number; readonly disputeIds: readonly string[] } | undefined;
   /** The paid refunds, and the losses of disputes. A loss has the id of its dispute. */
   readonly refundsAndLosses: Amounts;
   readonly refunds: Amounts;
@@ -93,8 +95,9 @@ const evolve = (payment: Payment, { type, sequence, data }: PaymentEvent): Payme
     case 'payment.requested':
       return payment;
     case 'payment.confirmed':
-      return confirm(payment, data);
+      return data.repayment ? repay(payment, data) : confirm(payment, data);
     case 'payment.confirmation-withdrawn': {
+      if (data.repayment) return { ...payment, repayment: undefined };
       const status = data.onCredit ? 'confirmed' : 'pending';
       return { ...payment, status, confirmation: payment.creditApproval, isWithdrawn: true, hasOwnChanges: true };
     }
@@ -123,6 +126,13 @@ const confirm = (payment: Payment, confirmation: EventData<'payment.confirmed'>)
   isWithdrawn: false,
   // A second confirmation pays the invoice of an order that is confirmed already.
   hasOwnChanges: payment.hasOwnChanges || payment.confirmation !== undefined,
+});
+
+const repay = (payment: Payment, { amount }: EventData<'payment.confirmed'>): Payment => ({
+  ...payment,
+  status: 'confirmed',
+  repayment: { minor: minorOf(payment, amount), disputeIds: payment.lostDisputes.map(({ disputeId }) => disputeId) },
+  hasOwnChanges: true,
 });
 
 const payRefund = (payment: Payment, { refundId, amount, reason, number }: EventData<'payment.refunded'>): Payment => {
@@ -190,6 +200,7 @@ const chargeBack = (payment: Payment, { disputeId, amount, returned }: Dispute):
 const toSummary = (payment: Payment): PaymentSummary => {
   const { currency, confirmation, refunds, chargebacks, itemRefunds, lostDisputes } = payment;
   const onCredit = isOnCredit(confirmation);
+  const unrepaid = lostDisputes.filter(({ disputeId }) => !payment.repayment?.disputeIds.includes(disputeId));
   const ifMoved = (minor: number): string => formatMoney({ minor: onCredit ? 0 : minor, currency });
   return {
     status: statusOf(payment),
@@ -202,7 +213,7 @@ const toSummary = (payment: Payment): PaymentSummary => {
     reference: confirmation?.reference ?? null,
     lostDisputes,
     ...(itemRefunds.size > 0 && { itemRefunds: [...itemRefunds.values()] }),
-    ...(lostDisputes.some(({ disputeId }) => payment.refundsAndLosses.has(disputeId)) && { hasLoss: true }),
+    ...(unrepaid.some(({ disputeId }) => payment.refundsAndLosses.has(disputeId)) && { hasLoss: true }),
     hasOwnChanges: payment.hasOwnChanges,
   };
 };
@@ -214,11 +225,18 @@ const statusOf = (payment: Payment): OrderPayment['status'] => {
 };
 
 const receivedOf = (payment: Payment): number =>
-  minorOf(payment, payment.confirmation?.amount) - minorOf(payment, payment.confirmation?.waived);
+  minorOf(payment, payment.confirmation?.amount) -
+  minorOf(payment, payment.confirmation?.waived) +
+  (payment.repayment?.minor ?? 0);
 
 /** A lost dispute counts only up to the payment, also if a refund succeeds after it. */
-const refundedOf = (payment: Payment): number =>
-  Math.min(sum(payment.refundsAndLosses), payment.confirmation ? minorOf(payment, payment.confirmation.amount) : Infinity);
+const refundedOf = (payment: Payment): number => {
+  const { confirmation, repayment, refunds, refundsAndLosses, chargebacks, lostDisputes } = payment;
+  if (!repayment) return Math.min(sum(refundsAndLosses), confirmation ? minorOf(payment, confirmation.amount) : Infinity);
+  // A repayment also makes up for what the bank took beyond the first payment.
+  const lost = [...chargebacks].filter(([id]) => lostDisputes.some(({ disputeId }) => disputeId === id));
+  return Math.min(sum(refunds) + sum(new Map(lost)), receivedOf(payment));
+};
 
 const isOnCredit = (confirmation: Payment['confirmation']): boolean => confirmation?.decision.policy === 'credit-limit';
 

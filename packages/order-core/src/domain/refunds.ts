@@ -108,9 +108,10 @@ export const withRealRefunds = (
   const amounts = new Map<object, string>();
   for (const { part, reason } of requests.toSorted((a, b) => a.time.localeCompare(b.time))) {
     if (part.refund === null) continue;
-    const known = settled.find((refund) => refund.reason === reason && refund.number === part.number);
-    const minor = known?.minor ?? Math.min(minorOf(part.refund), available);
-    if (!known) available -= minor;
+    // A refund has two parts if the provider no longer had all of the money.
+    const known = settled.filter((refund) => refund.reason === reason && refund.number === part.number);
+    const minor = known.length > 0 ? sumOf(known.map((refund) => refund.minor)) : Math.min(minorOf(part.refund), available);
+    if (known.length === 0) available -= minor;
     amounts.set(part, formatMoney({ minor, currency }));
   }
   return {

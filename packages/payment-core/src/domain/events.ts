@@ -56,6 +56,7 @@ interface InternalData {
     reason: string;
     surplus?: NonNullable<Refund['surplus']>;
     manual?: true;
+    ofRepayment?: true;
     number?: number;
     provider?: string;
   };
@@ -65,10 +66,10 @@ interface InternalData {
    */
   'payment.refund-pending': { refundId: string; refusals?: number; pendingReason?: string | null; requestId?: string | null };
   /**
-   * An amount of zero removes the refund: its money went back in another way, or an admin discarded it. With `repeats`, the amount stays, and the
+   * An amount of zero removes the refund: its money went back in another way, or an admin `discarded` it. With `repeats`, the amount stays, and the
    * refund has turned out to be a further answer to that request. This is no event of its own, because 0.5.0 could not read one.
    */
-  'payment.refund-resized': { refundId: string; amount: string; repeats?: string };
+  'payment.refund-resized': { refundId: string; amount: string; repeats?: string; discarded?: true };
   'payment.refund-paid-elsewhere': { refundId: string; reference: string };
   /** The order asks for `amount`, for its cancellation or return with this `number`. The refund that follows may be smaller, or missing. `covered` and `kept` are copied from the order's event. */
   'payment.refund-claimed': { reason: string; number: number; amount: string; covered?: string; kept?: string };

@@ -17,6 +17,7 @@ import {
 } from './collecting/evolve-collecting.js';
 import { addFailure } from './collecting/failures.js';
 import { endCase, loseDispute, openDispute, winDispute } from './disputes/evolve-disputes.js';
+import { addRepayment, removeRepayment } from './disputes/repayment.js';
 import type { PaymentEvent } from './events.js';
 import type { PaymentState, StoredPayment } from './payment.js';
 import { claimRefund, openRefund, payRefund, resizeRefund, stopRefund } from './refunds/evolve-refunds.js';
@@ -85,9 +86,9 @@ const apply = (payment: StoredPayment, event: PaymentEvent): StoredPayment => {
     case 'payment.attempt-failed':
       return declineAttempt(payment, event);
     case 'payment.confirmed':
-      return receivePayment(payment, event);
+      return event.data.repayment ? addRepayment(payment, event) : receivePayment(payment, event);
     case 'payment.confirmation-withdrawn':
-      return removeReceipt(payment, event);
+      return event.data.repayment ? removeRepayment(payment, event) : removeReceipt(payment, event);
     case 'payment.reconfirmed':
       return payment;
     case 'payment.surplus-received':

@@ -7,7 +7,7 @@ import {
   type Refund,
   orderNumberOf,
 } from '@ordermill/contracts';
-import { addMoney, DomainError, formatMoney, type Money, parseMoney, subtractMoney } from '@ordermill/kernel';
+import { addMoney, decimalsOf, DomainError, formatMoney, type Money, parseMoney, subtractMoney } from '@ordermill/kernel';
 import type { OrderLabel } from './events.js';
 
 /** What a customer pays for an order: its amount less the discount. A charge that a gateway has made is a `Capture`. */
@@ -112,12 +112,24 @@ interface ReceivedMoney {
   readonly receipt: string | null;
   /** How much arrived with that reference. */
   readonly receiptAmount?: string;
+  /** What the customer has paid again after a lost dispute. */
+  readonly repayment?: Repayment;
   /** The references of the receipts that admins have withdrawn. */
   readonly withdrawnReceipts?: readonly string[];
   /** Money at the gateway that did not pay the order: a second payment, or a wrong amount. */
   readonly surpluses?: readonly StoredCapture[];
   /** The surpluses that an admin recorded, by the id of their refund. The gateway knows nothing of that money. */
   readonly manualSurpluses?: Readonly<Record<string, 'recorded' | 'withdrawn'>>;
+}
+
+/** Only `disputes/repayment.ts` writes it. */
+interface Repayment {
+  readonly reference: string;
+  readonly amount: string;
+  /** In minor units: the intents that the loss had paid by then, and that the balance must not count beside the loss. */
+  readonly intentsInLoss: number;
+  /** `owesAll` as it was before, for a withdrawal. */
+  readonly wasReversed: boolean;
 }
 
 interface RefundHistory {
@@ -143,13 +155,13 @@ interface DisputeHistory {
 /** Only `balance/` writes these. Numbers are in minor units. */
 interface Balance {
   readonly intents?: readonly Intent[];
-  /** What the customer was due when admins closed the case `won_after_loss` without a refund. */
+  /** What the customer was owed when admins closed the case `won_after_loss` without a refund. */
   readonly owedInClosedCases?: number;
   /** The differences that an admin has accepted, and the version of the payment after the newest acceptance. */
   readonly accepted?: { readonly differences: readonly Money[]; readonly version: number };
 }
 
-/** An amount that somebody meant to refund once. */
+/** An amount that somebody has decided to refund once. */
 export interface Intent {
   readonly minor: number;
   /** The ids of the refunds and requests that were made for it. */
@@ -183,6 +195,8 @@ export interface StoredDispute extends Dispute {
   readonly refundedBefore?: string;
   /** Set from a reported loss until an admin closes its case. Earlier releases did not set it. */
   readonly isNewLoss?: true;
+  /** Set while the customer's repayment makes up for this loss, which is then no case. */
+  readonly isRepaid?: true;
   /** The status that the dispute had when an admin closed its case. */
   readonly caseClosedAs?: Dispute['status'];
 }
@@ -270,9 +284,44 @@ export const leftOf = (payment: StoredPayment): Money => {
   return subtractMoney(receivedOf(payment), sumOf(own, payment.currency));
 };
 
-/** What the customer paid for the order, or is to pay if it is still unpaid. */
-export const receivedOf = ({ amount, waived, currency }: StoredPayment): Money =>
+/** What the customer first paid for the order, or is to pay if it is still unpaid. */
+export const firstPaymentOf = ({ amount, waived, currency }: StoredPayment): Money =>
   subtractMoney(parseMoney(amount, currency), parseMoney(waived ?? 0, currency));
+
+/** The money from which the order's refunds and losses are taken. */
+export const receivedOf = (payment: StoredPayment): Money =>
+  addMoney(firstPaymentOf(payment), { minor: netRepaymentOf(payment), currency: payment.currency });
+
+/**
+ * In minor units. A bank can take the whole charge after a refund, but a loss counts only up to the money that was left. The part of
+ * a repayment that makes up for the excess does not count either, so that it cannot be refunded.
+ */
+export const netRepaymentOf = (payment: StoredPayment): number => {
+  const { repayment, refunds, currency } = payment;
+  if (!repayment) return 0;
+  const losses = refunds.filter(({ reason, surplus }) => reason === 'dispute_lost' && !surplus);
+  const excess = Math.max(0, lostAmountOf(payment) - sumOf(losses, currency).minor);
+  // The excess can still grow after the repayment has been refunded.
+  const refunded = sumOf(
+    refunds.filter(({ ofRepayment }) => ofRepayment),
+    currency,
+  ).minor;
+  return Math.max(refunded, inMinorUnits(payment, repayment.amount) - excess);
+};
+
+/** The lost disputes over the money that paid the order. A loss still counts during its appeal. */
+export const lostDisputesOf = ({ disputes = [], surplusDisputes = [], refunds }: StoredPayment): readonly StoredDispute[] =>
+  disputes.filter(
+    ({ id, status, isRepaid = false }) =>
+      !surplusDisputes.includes(id) && (status === 'lost' || isRepaid || refunds.some((refund) => refund.id === id)),
+  );
+
+/** In minor units: what banks have taken in those disputes, and not returned. */
+export const lostAmountOf = (payment: StoredPayment): number => {
+  // Unlike `parseMoney`, this takes any amount that an earlier release has stored.
+  const lost = lostDisputesOf(payment).reduce((total, { amount, returned }) => total + Number(amount) - Number(returned ?? 0), 0);
+  return Math.round(lost * 10 ** decimalsOf(payment.currency));
+};
 
 export const isAllWaived = (payment: StoredPayment): boolean => Boolean(payment.waived) && receivedOf(payment).minor === 0;
 

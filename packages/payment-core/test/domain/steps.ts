@@ -1,4 +1,5 @@
 // A payment of 100 yen, and the steps from which specs build its history.
+import { withdrawReceipt } from '../../src/domain/collecting/withdrawal.js';
 import { decide } from '../../src/domain/decide.js';
 import type { PaymentEvent } from '../../src/domain/events.js';
 import { after, evolve } from '../../src/domain/evolve.js';
@@ -55,3 +56,11 @@ export const refuse =
   (code: string): Step =>
   (payment) =>
     decide({ type: 'refund-failed', refundId: 'r1', refusals: payment.refusals['r1'] ?? 0, code, at }, payment);
+
+/** An admin records money that has arrived by transfer. */
+export const receive =
+  (amount?: string, reference = 'transfer'): Step =>
+  (payment) =>
+    decide({ type: 'receive', reference, amount, again: true, actor: 'ann', at }, payment);
+
+export const withdraw: Step = (payment) => withdrawReceipt(payment, undefined, { ...stated, actor: 'ann' });

@@ -2,6 +2,7 @@ import { type LedgerEntry, type PaymentCase, paymentCaseList, type Refund } from
 import { extendService } from '@ordermill/service-kit';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
+import { paymentData } from '../../src/adapters/postgres/personal-data.js';
 import { PaymentGateway, paymentModule, PaymentProviders, type ReportedRefund, SyncPayment } from '../../src/index.js';
 import { newDatabaseName, type PaymentService, startPaymentService } from '../support/payment-service.js';
 import { Account, Dice, type Page, returnedOf, sum, WorstGateway, WorstReportingGateway } from '../support/worst-provider.js';
@@ -21,6 +22,19 @@ const openings: readonly (readonly Step[])[] = [
   ['dispute', 'recordOutcome'],
   ['dispute', 'endDisputes', 'closeCases'],
   ['dispute', 'refund', 'refund', 'cancelItem', 'endDisputes', 'winLate'],
+  ['returnDebit', 'repay', 'refund', 'cancelItem', 'refund'],
+  ['returnDebit', 'cancelItem', 'repay', 'winLate'],
+  ['returnDebit', 'repay', 'withdraw', 'repay'],
+];
+
+/** What can come before the payment at a provider. */
+const detours: readonly (readonly Step[])[] = [
+  [],
+  [],
+  [],
+  ['startDebit', 'failDebit', 'checkout'],
+  ['recordTransfer', 'withdraw', 'checkout', 'cancelItem'],
+  ['recordTransfer', 'withdraw', 'cancelItem', 'recordWrongAmount'],
 ];
 
 /** One order, and all that its customer, an admin and the providers can do to it. */
@@ -34,6 +48,10 @@ class Story {
   private cash = 0;
   /** The refunds that admins have asked for and not discarded, by the id of the refund or the number of the cancellation. */
   private readonly meant = new Map<string | number, number>();
+  /** The amount that an admin has recorded and not withdrawn. */
+  private recorded = 0;
+  /** The part of the losses that no longer lowers what the merchant should hold, because the customer has paid again. */
+  private repaidLoss = 0;
   private wasPaidByTransfer = false;
   private cancellations = 0;
   private removedUnpaid = 0;
@@ -44,6 +62,7 @@ class Story {
   private readonly closedCases: PaymentCase[] = [];
   /** The disputes whose outcome an admin has entered. */
   private readonly enteredOutcomes: string[] = [];
+  private repaidDisputes: readonly string[] = [];
 
   constructor(
     public service: PaymentService,
@@ -64,6 +83,13 @@ class Story {
     startDebit: () => this.onPage('open', (page) => (page.status = 'processing')),
     endDebit: () =>
       this.onPage('processing', (page) => (page.status = this.dice.pick(['paid', 'paid', 'paid', 'open', 'expired'] as const))),
+    failDebit: () => this.onPage('processing', (page) => (page.status = 'expired')),
+    returnDebit: () =>
+      this.onPage('paid', (page, account) => {
+        const amount = Math.min(this.dice.pick([40, price]), price - returnedOf(page));
+        if (account.hasReports && amount > 0)
+          page.disputes.push({ id: account.nextId(), amount: String(amount), status: 'lost', reason: 'insufficient_funds' });
+      }),
     chargeAgain: () =>
       this.onPage('paid', (page, account) =>
         account.pages.push({ ...page, pageId: account.nextId(), refunds: [], disputes: [] }),
@@ -75,28 +101,30 @@ class Story {
     refund: async () => {
       const { status, body } = await this.service.asAdmin(`/${this.orderId}/refunds`, { amount: '30.00' });
       if (status !== 201) return;
-      const { id, provider } = body as unknown as Refund;
+      const { id, provider, ofRepayment } = body as unknown as Refund;
       this.requested += 30;
       this.meant.set(id, 30);
-      if (provider === null) this.cash -= 30;
+      if (provider === null && !ofRepayment) this.cash -= 30;
     },
     cancelItem: () => this.cancelItem(),
     repeat: () => this.resolveStoppedRefunds('retry'),
     recordAsPaid: () => this.resolveStoppedRefunds('confirm'),
     discard: async () => {
-      // The books cannot tell whether a discarded refund was the one for the items that were removed while unpaid.
-      if (this.removedUnpaid === 0) await this.resolveStoppedRefunds('discard');
+      // The books cannot tell whether a discarded refund was the one for the items that were removed while unpaid, or a part
+      // of one that was split after a repayment.
+      if (this.removedUnpaid === 0 && this.repaidLoss === 0) await this.resolveStoppedRefunds('discard');
     },
-    recordTransfer: async () => {
-      const amount = price - this.removedUnpaid;
-      if (!(await this.succeeds('confirm', { reference: `transfer ${this.history.length}`, amount, late: amount === price })))
-        return;
-      this.cash += amount;
-      this.wasPaidByTransfer = true;
+    recordTransfer: () => this.recordByHand(price - this.removedUnpaid),
+    recordWrongAmount: () => this.recordByHand(this.dice.pick([price, price - this.removedUnpaid - 5])),
+    repay: async () => {
+      const { body } = await this.service.call('GET', `/${this.orderId}`, undefined, { authorization: 'admin' });
+      if (body.repayable) await this.recordByHand(Number(body.repayable));
     },
     withdraw: async () => {
-      const before = await this.service.paymentOf(this.orderId);
-      if (!before.withdrawal && (await this.succeeds('confirm/withdraw'))) this.cash -= price - this.removedUnpaid;
+      if (!(await this.succeeds('confirm/withdraw'))) return;
+      this.cash -= this.recorded;
+      this.recorded = 0;
+      this.repaidLoss = 0;
     },
     recordSurplus: async () => {
       if (await this.succeeds('surplus', { reference: `transfer ${this.history.length}`, amount: 5 })) this.cash += 5;
@@ -154,7 +182,7 @@ class Story {
   };
 
   async begin(): Promise<void> {
-    const detour = this.dice.pick<readonly Step[]>([[], [], [], ['recordTransfer', 'withdraw', 'checkout', 'cancelItem']]);
+    const detour = this.dice.pick(detours);
     const checkouts = this.draw(3, [
       'checkout',
       'checkout',
@@ -223,6 +251,7 @@ class Story {
     const difference = held - (await this.computeRightfulMoney());
 
     const cases = await this.readCases();
+    if (cases.length > 0) expect(await this.blocksErasure(), 'a case blocks erasure').to.equal(true);
     const reported = sumUnbalanced(cases);
     const told = (reason: string, direction: string): number =>
       sum([...cases, ...this.closedCases].filter((each) => each.reason === reason)) +
@@ -236,9 +265,15 @@ class Story {
     const losses = (await this.readDisputes()).filter(({ status }) => status === 'lost').map(({ stored }) => stored?.id);
     const shown = cases.filter(({ kind, reason }) => kind === 'dispute' && reason !== 'won_after_loss').map(({ id }) => id);
     expect(losses, 'chargebacks').to.include.members(shown);
-    expect([...shown, ...this.closedCases.map(({ id }) => id), ...this.enteredOutcomes], 'known chargebacks').to.include.members(
-      losses,
-    );
+    expect(
+      [
+        ...shown,
+        ...this.closedCases.map(({ id }) => id),
+        ...this.enteredOutcomes,
+        ...(this.repaidLoss > 0 ? this.repaidDisputes : []),
+      ],
+      'known chargebacks',
+    ).to.include.members(losses);
 
     await this.steps.closeCases();
     expect(await this.readCases(), 'cases after closing').to.deep.equal([]);
@@ -271,10 +306,35 @@ class Story {
       10 * this.dashboardRefunds.filter((each) => each.page === page && (each.isMeant ?? isPaid(each.id))).length;
     const asked = [...this.meant.values()].reduce((total, amount) => total + amount, 0);
     const lost = sum(page?.disputes.filter(({ status }) => status === 'lost') ?? []);
-    // Refunds without items go towards what a provider has charged for removed items.
+    // Refunds without items go towards what the customer has paid for removed items.
     const forItems = itemPrice * [...this.meant.keys()].filter((key) => typeof key === 'number').length;
     const others = asked - forItems + inDashboard;
-    return Math.max(0, price - lost - forItems - (page ? Math.max(others, this.removedUnpaid) : others + this.removedUnpaid));
+    const overpaid = Math.max(0, (page ? price : this.recorded) - (price - this.removedUnpaid));
+    const unrepaid = Math.max(0, lost - this.repaidLoss);
+    return Math.max(0, price - unrepaid - forItems - this.removedUnpaid - Math.max(0, others - overpaid));
+  }
+
+  private async recordByHand(amount: number): Promise<void> {
+    const request = { reference: `transfer ${this.history.length}`, amount, late: amount === price };
+    const { status, body } = await this.service.asAdmin(`/${this.orderId}/confirm`, request);
+    expect(status, 'confirm').to.be.oneOf([200, 400, 409, 500, 503]);
+    if (status !== 200) return;
+    this.cash += amount;
+    this.recorded = amount;
+    if (!body.attempts.at(-1)?.repaid) {
+      this.wasPaidByTransfer = true;
+      return;
+    }
+    const losses = body.refunds.filter(({ reason, surplus }) => reason === 'dispute_lost' && !surplus);
+    expect(this.isCancelled, 'a cancelled order was repaid').to.equal(false);
+    expect(amount, 'repaid').to.be.within(sum(losses) - this.requested - 10 * this.dashboardRefunds.length, price);
+    this.repaidLoss = sum(losses);
+    this.repaidDisputes = losses.map(({ id }) => id);
+  }
+
+  private async blocksErasure(): Promise<boolean | undefined> {
+    const rows = await this.service.database.query<{ id: string; open: boolean }>({ text: paymentData.orders, values: ['demo'] });
+    return rows.find(({ id }) => id === this.orderId)?.open;
   }
 
   private async readCases(): Promise<readonly PaymentCase[]> {
@@ -490,7 +550,7 @@ const expectSafeMoney = async (gateways: Gateways, firstSeed: number, orders: nu
       story.expectLedger(await readLedger(service));
       directions.add(Math.sign(await story.expectCaseForWrongMoney()));
     });
-    expect([...directions], 'wrong and right money').to.include.members([-1, 0]);
+    expect([...directions], 'wrong and right money').to.include.members([-1, 0, 1]);
     expect(Object.values(gateways).flatMap(({ strayCalls }) => strayCalls)).to.deep.equal([]);
   } finally {
     await service.close();

@@ -117,16 +117,16 @@ export class WorstGateway extends PaymentGateway {
         const status = account.dice.pick(['open', 'open', 'open', 'open', 'processing'] as const);
         const page: Page = known ?? { pageId: account.nextId(), checkout, status, refunds: [], disputes: [] };
         if (!known) account.pages.push(page);
-        return stateOf(page);
+        return stateOf(page, account);
       });
     },
     read: (pageId) => this.withPage(pageId, stateOf),
     close: (pageId) =>
-      this.withPage(pageId, (page, { canClose }) => {
-        if (page.status !== 'open') return stateOf(page);
-        if (!canClose) return { status: 'processing' };
+      this.withPage(pageId, (page, account) => {
+        if (page.status !== 'open') return stateOf(page, account);
+        if (!account.canClose) return { status: 'processing' };
         page.status = 'expired';
-        return stateOf(page);
+        return stateOf(page, account);
       }),
   };
 
@@ -180,8 +180,11 @@ const createRefund = (page: Page, account: Account, amount: string, request: Rep
 
 const outcomeOf = ({ status, code }: ReportedRefund): RefundOutcome => (status === 'failed' ? { status, code } : { status });
 
-const stateOf = ({ status, pageId, checkout: { amount, currency } }: Page): PageState => {
+const stateOf = ({ status, pageId, checkout: { amount, currency } }: Page, { calls }: Account): PageState => {
   if (status === 'open') return { status, pageId, url: `https://pay.example/${pageId}` };
-  if (status === 'processing') return { status, pageId };
-  return status === 'paid' ? { status, capture: { reference: pageId, amount, currency } } : { status };
+  const instructionsUrl = [`https://pay.example/slips/${calls}`, 'javascript:pay()', undefined][calls % 3];
+  if (status === 'processing') return { status, pageId, instructionsUrl };
+  return status === 'paid'
+    ? { status, capture: { reference: pageId, amount, currency } }
+    : { status, reason: calls % 2 === 0 ? '\0'.repeat(1_000) : undefined };
 };

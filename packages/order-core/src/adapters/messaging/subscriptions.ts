@@ -13,7 +13,8 @@ export const orderSubscriptions = (get: Resolve): Handlers => {
   const timeline = get(TimelineRecorder);
   const handlers: Subscriptions<'order'> = {
     'payment.requested': onlyRecorded,
-    'payment.confirmed': ({ subject, data }) => payment.confirmed(subject, data),
+    // Money that is paid again after a lost dispute does not change the order.
+    'payment.confirmed': ({ subject, data }) => (data.repayment ? onlyRecorded() : payment.confirmed(subject, data)),
     'payment.confirmation-withdrawn': ({ subject, sequence, data }) => payment.withdrawn(subject, data, versionIn(sequence)),
     'payment.reconfirmed': ({ subject, sequence }) => payment.reconfirmed(subject, versionIn(sequence)),
     'payment.declined': ({ subject }) => payment.declined(subject),

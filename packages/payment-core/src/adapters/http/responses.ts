@@ -2,8 +2,9 @@ import type { Dispute, PaymentResponse, Refund } from '@ordermill/contracts';
 import { formatMoney } from '@ordermill/kernel';
 import type { AdminDetails } from '../../application/ports/back-office.js';
 import type { ProviderDirectory } from '../../application/ports/providers.js';
+import { repayableOf } from '../../domain/disputes/repayment.js';
 import { chargedBackBy } from '../../domain/disputes/stored-disputes.js';
-import { hasChargeback, onlyProvider, type Payment } from '../../domain/payment.js';
+import { hasChargeback, leftOf, onlyProvider, type Payment, type StoredPayment } from '../../domain/payment.js';
 
 /** Turns stored payments into the bodies of responses. */
 export class PaymentResponses {
@@ -56,11 +57,19 @@ export class PaymentResponses {
   }
 
   private providerOfRefund(refund: Refund, payment: Payment): string | null {
+    if (refund.ofRepayment) return null;
     if (!refund.surplus) return this.providerOfPayment(payment);
     const wasRecordedByAdmin = refund.reason === 'not_due';
     return wasRecordedByAdmin ? null : this.providers.ownerOf(onlyProvider(refund));
   }
 }
+
+/** What an admin can record or refund after a lost dispute. */
+export const describeRepayment = (payment: StoredPayment): Pick<PaymentResponse, 'repayable' | 'refundable'> => {
+  if (payment.repayment) return { refundable: formatMoney(leftOf(payment)) };
+  const repayable = repayableOf(payment);
+  return repayable === undefined ? {} : { repayable };
+};
 
 const describeSlowPayment = (payment: Payment): Pick<PaymentResponse, 'processingSince' | 'instructionsUrl' | 'failure'> => {
   const { status, processingSince, instructionsUrl, attempts } = payment;

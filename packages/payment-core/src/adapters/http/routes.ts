@@ -17,8 +17,9 @@ import { PayByCard } from '../../application/collecting/pay-by-card.js';
 import { PayOnPage } from '../../application/collecting/pay-on-page.js';
 import { RecordSurplus } from '../../application/collecting/record-surplus.js';
 import { WithdrawPayment } from '../../application/collecting/withdraw-payment.js';
-import { BackOffice } from '../../application/ports/back-office.js';
+import { type AdminDetails, BackOffice } from '../../application/ports/back-office.js';
 import { ProviderDirectory } from '../../application/ports/providers.js';
+import { PaymentRepository } from '../../application/ports/repositories.js';
 import { PaymentHttpSettings, PaymentSettings } from '../../application/ports/settings.js';
 import { ReadPayments } from '../../application/read-payments.js';
 import { RefundPayment, type RefundPaymentResult } from '../../application/refunds/refund-payment.js';
@@ -27,7 +28,7 @@ import { Card } from '../../domain/collecting/card.js';
 import { policies } from '../../domain/collecting/policy.js';
 import type { Payment } from '../../domain/payment.js';
 import { ledgerTable } from './exports.js';
-import { PaymentResponses } from './responses.js';
+import { describeRepayment, PaymentResponses } from './responses.js';
 
 const operations = {
   ...paymentOperations,
@@ -52,9 +53,15 @@ export const paymentRoutes = (get: Resolve) => {
   const closeCase = get(CloseCase);
   const backOffice = get(BackOffice);
   const providers = get(ProviderDirectory);
+  const payments = get(PaymentRepository);
   const responses = new PaymentResponses(providers);
+  const describePayment = async (payment: Payment, details: AdminDetails | undefined): Promise<PaymentResponse> => {
+    // The view does not say which refunds a loss has covered.
+    const stored = details && payment.disputes?.length ? await payments.read(payment.orderId) : undefined;
+    return { ...responses.payment(payment, details), ...(stored && describeRepayment(stored)) };
+  };
   const paymentForAdmin = async (payment: Payment): Promise<PaymentResponse> =>
-    responses.payment(payment, (await backOffice.detailsOf([payment.orderId])).get(payment.orderId));
+    describePayment(payment, (await backOffice.detailsOf([payment.orderId])).get(payment.orderId));
   const refundForAdmin = async ({ payment, refund }: RefundPaymentResult): Promise<Refund> =>
     responses.refund(refund, payment, (await backOffice.detailsOf([payment.orderId])).get(payment.orderId));
   return mount(operations, {
@@ -77,7 +84,10 @@ export const paymentRoutes = (get: Resolve) => {
         throw invalidField('all', 'needs open=refund or open=dispute. To list all orders, use /api/orders');
       const { data, nextCursor } = await (all ? backOffice.payments(query) : readPayments.list(userId, filter));
       const details = hasRole(ctx, 'admin') ? await backOffice.detailsOf(data.map(({ orderId }) => orderId)) : undefined;
-      return { data: data.map((payment) => responses.payment(payment, details?.get(payment.orderId))), nextCursor };
+      return {
+        data: await Promise.all(data.map((payment) => describePayment(payment, details?.get(payment.orderId)))),
+        nextCursor,
+      };
     },
 
     getPayment: async ({ params: { orderId }, user: { userId }, ctx }) => {

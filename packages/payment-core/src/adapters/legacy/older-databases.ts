@@ -18,5 +18,5 @@ export const listOpenCases = async (database: OperatedDatabase): Promise<readonl
 /** SQL for the ledger. Earlier releases recorded a refund of an unpaid order on credit. It moved no money, and made the invoice smaller. */
 export const takenOffInvoice = (
   earlierEvents: string,
-): string => `case when event.data #>> '{decision,policy}' = 'elsewhere' then (
+): string => `case when event.data #>> '{decision,policy}' = 'elsewhere' and not event.data ? 'repayment' then (
   select sum((data ->> 'amount')::numeric) from ${earlierEvents} where type = 'payment.refunded' and not data ? 'surplus') end`;

@@ -46,6 +46,7 @@ export const internalEventData: Readonly<Record<string, z.ZodType>> = {
     reason: code,
     surplus: z.object({ reference: code, currency: code }).exactOptional(),
     manual: z.literal(true).exactOptional(),
+    ofRepayment: z.literal(true).exactOptional(),
     number: z.int().exactOptional(),
     provider,
   }),
@@ -55,7 +56,12 @@ export const internalEventData: Readonly<Record<string, z.ZodType>> = {
     pendingReason: code.nullable().exactOptional(),
     requestId: code.nullable().exactOptional(),
   }),
-  'payment.refund-resized': z.object({ refundId: code, amount: code, repeats: code.exactOptional() }),
+  'payment.refund-resized': z.object({
+    refundId: code,
+    amount: code,
+    repeats: code.exactOptional(),
+    discarded: z.literal(true).exactOptional(),
+  }),
   'payment.refund-paid-elsewhere': z.object({ refundId: code, reference: personal(z.string(), { onlyHere: true }) }),
   'payment.refund-claimed': z.object({
     reason: code,

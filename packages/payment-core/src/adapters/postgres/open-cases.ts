@@ -26,7 +26,7 @@ export const sortByUrgency = (cases: readonly PaymentCase[]): readonly PaymentCa
  * - `beyond_payment`: a lost dispute counts as a refund only up to the money that remained, so the customer got the rest of it twice.
  * - `overlap`: the charge had refunds when the dispute was lost, and the gateway did not return them. A refund that has failed since does not count.
  *
- * A new loss that has left no other case is a case by itself.
+ * A new loss that has left no other case is a case by itself. A loss that the customer has repaid is none.
  */
 const casesOfDispute = `
   select item ->> 'amount', item ->> 'reason' where item ->> 'status' = 'open'
@@ -51,7 +51,25 @@ const casesOfDispute = `
     select (item ->> 'amount')::numeric - returned, '${endedDisputeCases.lost}'
     where item ? 'isNewLoss' and not is_paid_twice and not item ? 'owed'
   ) as lost (amount, reason)
-  where item ->> 'status' = 'lost' and lost.amount > 0`;
+  where item ->> 'status' = 'lost' and not item ? 'isRepaid' and lost.amount > 0`;
+
+/** SQL: the cases in the columns `refunds` and `disputes`. */
+const casesOfRefundsAndDisputes = `
+  select 'refund', item, null::jsonb, item ->> 'amount', coalesce(item ->> 'failureReason', item ->> 'pendingReason')
+  from jsonb_array_elements(refunds) item where item ->> 'status' = 'failed' or item ? 'pendingReason'
+  union all
+  select 'dispute', item, case when item ->> 'status' = 'open' then item end, amount, why
+  from jsonb_array_elements(disputes) item, lateral (${casesOfDispute}) as own (amount, why)`;
+
+// SQL conditions on a payment, each of which has a partial index. A cancellation voids the payment, and so ends the case `sent_unpaid`.
+const isUnbalanced = 'imbalance is not null';
+const isUndecided = 'undecided_since is not null';
+const isSentUnpaid = `withdrawal @> '{"case":"open"}' and status = 'pending'`;
+
+/** SQL: whether `readOpenCases` lists a row of `payments`. Columns that the database of an earlier release lacks are read as null. */
+export const hasOpenCase = `exists (
+  select from jsonb_to_record(to_jsonb(payments)) as payment (disputes jsonb, imbalance jsonb, undecided_since text, withdrawal jsonb)
+  where ${isUnbalanced} or ${isUndecided} or (${isSentUnpaid}) or exists (${casesOfRefundsAndDisputes}))`;
 
 const readUnbalancedCases = (database: Pick<OperatedDatabase, 'query'>): Promise<readonly PaymentCase[]> =>
   database.query<PaymentCase>({
@@ -59,7 +77,7 @@ const readUnbalancedCases = (database: Pick<OperatedDatabase, 'query'>): Promise
              imbalance ->> 'currency' as currency, $1::text as reason, imbalance ->> 'direction' as direction, null as "dueBy",
              false as answered, false as pending, false as refundable,
              to_char(updated_at at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"') as "createdAt"
-           from payments where imbalance is not null order by created_at`,
+           from payments where ${isUnbalanced} order by created_at`,
     values: [unbalancedCase],
   });
 
@@ -68,17 +86,16 @@ const readUndecidedCases = (database: Pick<OperatedDatabase, 'query'>): Promise<
     text: `select 'payment' as kind, $1::text as id, order_id::text as "orderId", amount::text, currency, $1::text as reason,
              null as "dueBy", false as answered, false as pending, false as refundable,
              to_char(undecided_since at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"') as "createdAt"
-           from payments where undecided_since is not null order by undecided_since`,
+           from payments where ${isUndecided} order by undecided_since`,
     values: [undecidedCase],
   });
 
-/** A cancellation of the order voids its payment, and so ends the case. */
 export const readUnpaidCases = (database: Pick<OperatedDatabase, 'query'>): Promise<readonly PaymentCase[]> =>
   database.query<PaymentCase>({
     text: `select 'payment' as kind, $1::text as id, order_id::text as "orderId", withdrawal ->> 'amount' as amount, currency,
              $1::text as reason, null as "dueBy", false as answered, false as pending, false as refundable,
              withdrawal ->> 'createdAt' as "createdAt"
-           from payments where withdrawal @> '{"case":"open"}' and status = 'pending' order by order_id`,
+           from payments where ${isSentUnpaid} order by order_id`,
     values: [sentUnpaidCase],
   });
 
@@ -97,12 +114,6 @@ export const readRefundAndDisputeCases = (database: Pick<OperatedDatabase, 'quer
              select order_id, currency, refunds, disputes from payments where refunds @> '[{"status":"pending"}]'
              union
              select order_id, currency, refunds, disputes from payments where disputes <> '[]'
-           ) payments, lateral (
-             select 'refund', item, null::jsonb, item ->> 'amount', coalesce(item ->> 'failureReason', item ->> 'pendingReason')
-             from jsonb_array_elements(refunds) item where item ->> 'status' = 'failed' or item ? 'pendingReason'
-             union all
-             select 'dispute', item, case when item ->> 'status' = 'open' then item end, amount, why
-             from jsonb_array_elements(disputes) item, lateral (${casesOfDispute}) as own (amount, why)
-           ) as found (kind, item, open, amount, why)
+           ) payments, lateral (${casesOfRefundsAndDisputes}) as found (kind, item, open, amount, why)
            order by order_id`,
   });

@@ -1,6 +1,7 @@
 import type { Refund } from '@ordermill/contracts';
 import type { OperatedDatabase, PersonalData } from '@ordermill/service-kit';
 import { hasTable } from '../legacy/older-databases.js';
+import { hasOpenCase } from './open-cases.js';
 
 /** SQL: the gateway's id of the charge that paid a row of `payments`. Only the log has it. */
 export const gatewayIdSql = `(
@@ -14,11 +15,9 @@ export const paymentData: PersonalData = {
   // `to_jsonb(payments)` reads a column that may be missing: see `legacy/older-databases.ts`.
   orders: `select order_id::text as id, (status = 'pending' and not to_jsonb(payments) @> '{"withdrawal":{"case":"closed"}}')
              or (status = 'confirmed' and policy = 'credit-limit')
-             or to_jsonb(payments) @> '{"imbalance":{}}'
-             or to_jsonb(payments) ->> 'undecided_since' is not null
              or to_jsonb(payments) @> jsonb_build_object('processing_version', version)
-             or jsonb_path_exists(refunds, '$[*] ? (@.status == "pending" || @.status == "failed")')
-             or jsonb_path_exists(to_jsonb(payments), '$.disputes[*] ? (@.status == "open" || exists(@.owed))') as open
+             or refunds @> '[{"status":"pending"}]'
+             or ${hasOpenCase} as open
            from payments where user_id = $1`,
   erase: async ({ userId, pseudonym, orderIds, erased }, database) => {
     const hasNotes = await hasTable(database, 'refund_notes');

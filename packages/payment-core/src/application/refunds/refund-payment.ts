@@ -1,7 +1,8 @@
 import { isPseudonym, orderIdParam, type Refund, refundBody, text } from '@ordermill/contracts';
 import { type Clock, DomainError, formatMoney, invalidField, parseInput, parseMoney } from '@ordermill/kernel';
 import { decide } from '../../domain/decide.js';
-import { conflict, onlyProvider, type Payment, type StoredPayment } from '../../domain/payment.js';
+import { conflict, onlyProvider, type Payment, type StoredPayment, sumOf } from '../../domain/payment.js';
+import { idOfPartByHand } from '../../domain/refunds/new-refunds.js';
 import { findRefund, getStoredRefund, wasRemoved } from '../../domain/refunds/stored-refunds.js';
 import { changeAsAdmin } from '../change-as-admin.js';
 import type { AnyGateway } from '../legacy/released-ports.js';
@@ -83,8 +84,10 @@ export class RefundPayment {
 /** Answers a repeated call. Throws DomainError if it asks for another amount than the refund has. */
 const repeatResult = (payment: StoredPayment, refundId: string, { amount }: RefundPaymentInput): RefundPaymentResult => {
   const refund = getStoredRefund(payment, refundId);
-  if (amount !== undefined && parseAmount(amount, payment.currency) !== refund.amount)
-    throw keyReused(`a refund of ${refund.amount} ${payment.currency}`);
+  const partsByHand = payment.refunds.filter(({ id }) => id === idOfPartByHand(refundId));
+  const total = formatMoney(sumOf([refund, ...partsByHand], payment.currency));
+  if (amount !== undefined && parseAmount(amount, payment.currency) !== total)
+    throw keyReused(`a refund of ${total} ${payment.currency}`);
   return { payment, refund };
 };
 

@@ -1,16 +1,21 @@
 // Every payment balances: the money that has gone back to the customer equals the money that should go back. This rule checks the result
 // of all other rules, whatever led to it. It only reports, and never moves money. Numbers are in minor units.
+//
+//   claim    The order's request to refund a cancellation or a return.
+//   intent   One decision to refund an amount, which follows a claim, or comes from an admin or the provider's dashboard.
+//   due      All that should go back to the customer: the intents, lost disputes, and what was paid beyond the kept goods.
+//   owed     Only the amount of a case `won_after_loss`, as in `disputes/late-wins.ts`.
 import { type Money, parseMoney } from '@ordermill/kernel';
-import { chargedBackBy } from '../disputes/stored-disputes.js';
-import { inMinorUnits, receivedOf, type StoredPayment } from '../payment.js';
+import { totalOwedOf } from '../disputes/stored-disputes.js';
+import { inMinorUnits, lostAmountOf, netRepaymentOf, receivedOf, type StoredPayment, sumOf } from '../payment.js';
 import { isPaid, type Refund } from '../refunds/refund.js';
-import { findRefund, refundsOf, refundsOfOrder } from '../refunds/stored-refunds.js';
+import { refundsOf, refundsOfOrder } from '../refunds/stored-refunds.js';
 
 /** The money that paid an order, or the order's surpluses in one currency. */
 interface Account {
   readonly received: number;
-  /** What should go back to the customer. */
-  readonly meant: number;
+  /** What should go back to the customer. Negative if they have paid too little. */
+  readonly due: number;
   /** What has gone back, through refunds and lost disputes. */
   readonly paidBack: number;
   /** Refunds that are under way, or that have stopped and so are cases of their own. */
@@ -18,22 +23,22 @@ interface Account {
   /** The part of `unpaid` that would pay a refund for the second time. It may still fail or be discarded. */
   readonly unpaidRepeats: number;
   /** What the cases `won_after_loss` have told an admin about, whether they are open or closed. */
-  readonly inOtherCases: number;
+  readonly owed: number;
 }
 
 /**
  * What the shop holds beyond what it should hold. Negative if it holds too little. Unpaid refunds may or may not be paid, so each
  * direction counts only the difference that they cannot explain.
  */
-export const balanceOf = ({ received, meant, paidBack, unpaid, unpaidRepeats, inOtherCases }: Account): number => {
-  const stillDue = Math.min(meant, received) - paidBack;
+export const balanceOf = ({ received, due, paidBack, unpaid, unpaidRepeats, owed }: Account): number => {
+  const stillDue = Math.min(due, received) - paidBack;
 
   // The shop holds too much if money is due that neither an unpaid refund nor another case accounts for.
-  const unaccounted = stillDue - unpaid - inOtherCases;
+  const unaccounted = stillDue - unpaid - owed;
   if (unaccounted > 0) return unaccounted;
 
   // It holds too little if more has left, or is about to leave, than is due. Unpaid refunds count here too, because they are in
-  // `meant` and would otherwise hide an earlier overpayment. They cannot take more than the shop still holds.
+  // `due` and would otherwise hide an earlier overpayment. They cannot take more than the shop still holds.
   const stillHeld = Math.max(0, received - paidBack);
   const aboutToLeave = Math.min(unpaid - unpaidRepeats, stillHeld);
   return Math.min(0, stillDue - aboutToLeave);
@@ -53,18 +58,19 @@ export const differencesOf = (payment: StoredPayment): readonly Money[] => {
   });
 };
 
-/** False for an unpaid order or invoice, and for an approval without money. */
-const hasMoney = ({ reference, receipt }: StoredPayment): boolean => reference !== null || receipt !== null;
+/** False for an unpaid order or invoice, for an approval without money, and for a cancelled order that was settled with 0. */
+const hasMoney = ({ status, reference, receipt }: StoredPayment): boolean =>
+  status !== 'voided' && (reference !== null || receipt !== null);
 
 export const orderAccountOf = (payment: StoredPayment): Account => {
-  const { intents = [], disputes = [], owedInClosedCases = 0 } = payment;
+  const { intents = [], owedInClosedCases = 0 } = payment;
   const received = receivedOf(payment).minor;
-  const meant = sum(intents.map(({ minor }) => minor)) + lostInDisputes(payment) + chargedForRemovedItems(payment);
+  const due = sum(intents.map(({ minor }) => minor)) + dueForDisputes(payment) + paidBeyondKeptGoods(payment);
   return {
     received,
-    meant: payment.isCancelled ? received : meant,
+    due: payment.isCancelled ? received : due,
     ...sumRefunds(payment, refundsOfOrder(payment)),
-    inOtherCases: sum(disputes.map(({ owed }) => inMinorUnits(payment, owed))) + owedInClosedCases,
+    owed: totalOwedOf(payment) + owedInClosedCases,
   };
 };
 
@@ -75,35 +81,39 @@ const surplusAccountOf = (payment: StoredPayment, currency: string): Account => 
   const refunds = refundsOf(payment).filter(
     ({ isOfSurplus, kind, charge }) => isOfSurplus && kind !== 'manual-surplus' && charge.currency === currency,
   );
-  return { received, meant: received, ...sumRefunds(payment, refunds), inOtherCases: 0 };
-};
-
-/** A loss still counts during its appeal. What a bank takes beyond the payment is the case `paid_twice`. */
-const lostInDisputes = (payment: StoredPayment): number => {
-  const { disputes = [], surplusDisputes = [] } = payment;
-  const lost = disputes.filter(
-    ({ id, status }) => !surplusDisputes.includes(id) && (status === 'lost' || findRefund(payment, id)),
-  );
-  return sum(lost.map((dispute) => chargedBackBy(payment, { ...dispute, status: 'lost' })));
+  return { received, due: received, ...sumRefunds(payment, refunds), owed: 0 };
 };
 
 /**
- * Items that leave an unpaid order get no refund, but a payment page that was open by then still takes the whole price. If it takes
- * 100, the order keeps items for 60, and refunds for items ask for 15, then the customer was charged 25 too much.
+ * What a bank takes beyond the payment is the case `paid_twice`. A repayment is due back in any case: the customer has it
+ * through the loss, and after a late win it must be refunded.
  */
-const chargedForRemovedItems = (payment: StoredPayment): number => {
-  const { reference, amount, claims = [] } = payment;
-  const isPaidAtProvider = reference !== null;
+const dueForDisputes = (payment: StoredPayment): number =>
+  Math.max(lostAmountOf(payment) - (payment.repayment?.intentsInLoss ?? 0), netRepaymentOf(payment));
+
+/**
+ * Items that leave an unpaid order get no refund, so the customer should pay that much less. If an order of 100 keeps items for 60, and
+ * claims ask for 15, then 75 should arrive. The result is 25 if a payment page still takes 100, and -70 if an admin records 5.
+ */
+const paidBeyondKeptGoods = (payment: StoredPayment): number => {
+  const { amount, waived, receipt, claims = [] } = payment;
   const withPrice = claims.filter(({ kept }) => kept !== undefined);
-  if (!isPaidAtProvider || withPrice.length === 0) return 0;
+  // An admin may have taken items off the amount whose price an earlier release did not store.
+  const lacksPrice = receipt !== null && claims.some((claim) => claim.kept === undefined && Number(claim.amount) === 0);
+  if (withPrice.length === 0 || lacksPrice) return 0;
 
   // Claims can arrive out of order, but the price only falls, so the lowest is the newest.
   const keptPrice = Math.min(...withPrice.map(({ kept }) => inMinorUnits(payment, kept)));
   const removedValue = inMinorUnits(payment, amount) - keptPrice;
   // What claims have asked for is among the intents already. Claims after the last known price are not part of `removedValue`.
   const lastWithPrice = claims.findLastIndex(({ kept }) => kept !== undefined);
-  const claimed = sum(claims.slice(0, lastWithPrice + 1).map((claim) => inMinorUnits(payment, claim.amount)));
-  return Math.max(0, removedValue - claimed);
+  const claimed = sumOf(claims.slice(0, lastWithPrice + 1), payment.currency).minor;
+  // What is waived first replaces the refunds of claims that waited for money.
+  const waiting = sumOf(
+    claims.filter(({ awaitsMoney }) => awaitsMoney),
+    payment.currency,
+  ).minor;
+  return Math.max(0, removedValue - claimed) - Math.max(0, inMinorUnits(payment, waived) - waiting);
 };
 
 const sumRefunds = ({ intents = [] }: StoredPayment, refunds: readonly Refund[]) => {

@@ -1,7 +1,8 @@
-// What was meant to be refunded of the order's money. It is kept apart from the refunds, which follow whatever the provider does: a refund
+// The decisions to refund the order's money. They are kept apart from the refunds, which follow whatever the provider does: a refund
 // that is paid twice, or with another amount, leaves its intent as it was. Numbers are in minor units.
 import { owedOf } from '../disputes/stored-disputes.js';
 import type { PaymentEvent, PaymentEventOf } from '../events.js';
+import { isDiscard } from '../legacy/unmarked-discards.js';
 import { inMinorUnits, type Intent, leftOf, type StoredPayment } from '../payment.js';
 import { hasRequest, isStopped, type Refund } from '../refunds/refund.js';
 import { findRefund, kindOf } from '../refunds/stored-refunds.js';
@@ -56,7 +57,8 @@ const addRequest = (payment: StoredPayment, { data }: PaymentEventOf<'payment.re
   return replace(payment, [intent], { ...intent, ids: [...intent.ids, data.requestId] });
 };
 
-const followResize = (payment: StoredPayment, { actor, data }: PaymentEventOf<'payment.refund-resized'>): Change => {
+const followResize = (payment: StoredPayment, event: PaymentEventOf<'payment.refund-resized'>): Change => {
+  const { data } = event;
   const refund = findRefund(payment, data.refundId);
   const intent = findIntent(payment, data.refundId);
   if (!refund || !intent) return undefined;
@@ -66,20 +68,20 @@ const followResize = (payment: StoredPayment, { actor, data }: PaymentEventOf<'p
   if (original)
     return replace(payment, [original, intent], { ...original, ids: [...original.ids, ...intent.ids], isRepeated: true });
 
-  // The amount stays meant while another refund stands for it. Otherwise an admin can end the intent by discarding its refund.
+  // The intent stays while another refund stands for it. Otherwise an admin can end the intent by discarding its refund.
   const hasOtherRefund = intent.ids.some((id) => id !== refund.id && findRefund(payment, id));
   if (hasOtherRefund) return undefined;
-  const isDiscarded = actor !== 'payment';
-  if (isDiscarded) return replace(payment, [intent], { ...intent, minor: takenOver(payment, intent, refund), forEarlier: 0 });
+  if (isDiscard(event))
+    return replace(payment, [intent], { ...intent, minor: takenOver(payment, intent, refund), forEarlier: 0 });
 
   const growth = inMinorUnits(payment, data.amount) - inMinorUnits(payment, refund.amount);
-  // Only the provider knows what was meant in its dashboard. But after a full refund, the order has counted on all the money.
+  // Only the provider knows the intent of a refund in its dashboard. But after a full refund, the order has counted on all the money.
   const isCorrection = !hasRequest(refund) && !isStopped(refund) && !payment.owesAll;
   if (!isCorrection) return undefined;
   return replace(payment, [intent], { ...intent, minor: Math.max(0, intent.minor + growth) });
 };
 
-/** The part of an intent that its reduced refund lacks, and that later refunds pay instead. It stays meant if that refund is discarded. */
+/** The part of an intent that its reduced refund lacks, and that later refunds pay instead. It stays due if that refund is discarded. */
 const takenOver = (payment: StoredPayment, intent: Intent, refund: Refund): number => {
   const { intents = [] } = payment;
   const lacking = Math.max(0, intent.minor - inMinorUnits(payment, refund.amount));
@@ -95,8 +97,7 @@ const settleOwed = (payment: StoredPayment, { data }: PaymentEventOf<'payment.ca
   return { owedInClosedCases: Math.min((payment.owedInClosedCases ?? 0) + owed, dueWithoutRefund(payment)) };
 };
 
-const dueWithoutRefund = (payment: StoredPayment): number =>
-  Math.max(0, balanceOf({ ...orderAccountOf(payment), inOtherCases: 0 }));
+const dueWithoutRefund = (payment: StoredPayment): number => Math.max(0, balanceOf({ ...orderAccountOf(payment), owed: 0 }));
 
 const claimIdOf = ({ reason, number }: { readonly reason: string; readonly number?: number }): string => `${reason}-${number}`;
 

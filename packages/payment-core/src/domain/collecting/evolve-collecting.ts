@@ -107,7 +107,7 @@ export const removeSurplus = (payment: StoredPayment, { data }: PaymentEventOf<'
 });
 
 /** Adds an attempt without a card: a policy decided, an admin received the money, or the customer used a payment page. */
-const addDecidedAttempt = (
+export const addDecidedAttempt = (
   { attempts }: StoredPayment,
   { type, time, data }: PaymentEventOf<'payment.confirmed' | 'payment.declined'>,
 ): readonly PaymentAttempt[] => [
@@ -119,6 +119,7 @@ const addDecidedAttempt = (
     reason: data.decision.reason,
     card: null,
     createdAt: time,
+    ...('repayment' in data && data.repayment && { repaid: data.amount }),
   },
 ];
 
@@ -132,18 +133,24 @@ const withOutcome = (
 /** The payment is as it was before the receipt, except that it does not expire. */
 export const removeReceipt = (
   { receiptAmount: _amount, ...payment }: StoredPayment,
-  { time, data }: PaymentEventOf<'payment.confirmation-withdrawn'>,
+  event: PaymentEventOf<'payment.confirmation-withdrawn'>,
 ): StoredPayment => {
-  // No attempt can follow the one that paid the order.
-  const attempts = payment.attempts.map((attempt) =>
-    attempt.number === payment.attempts.length ? { ...attempt, status: 'declined' as const, withdrawnAt: time } : attempt,
-  );
-  const withdrawal = { amount: data.amount, createdAt: time };
-  const withdrawnReceipts = [...(payment.withdrawnReceipts ?? []), data.reference];
-  const unpaid = { ...payment, attempts, withdrawal, withdrawnReceipts, receipt: null, waived: null, expiresAt: null };
-  if (data.onCredit) return { ...unpaid, policy: 'credit-limit', reason: attempts[0]?.reason ?? null };
+  const withdrawal = { amount: event.data.amount, createdAt: event.time };
+  const unpaid = { ...payment, ...withdrawLastAttempt(payment, event), withdrawal, receipt: null, waived: null, expiresAt: null };
+  if (event.data.onCredit) return { ...unpaid, policy: 'credit-limit', reason: payment.attempts[0]?.reason ?? null };
   return { ...unpaid, status: 'pending', policy: null, reason: null };
 };
+
+/** No attempt can follow money that an admin has recorded. */
+export const withdrawLastAttempt = (
+  { attempts, withdrawnReceipts = [] }: StoredPayment,
+  { time, data }: PaymentEventOf<'payment.confirmation-withdrawn'>,
+): Pick<StoredPayment, 'attempts' | 'withdrawnReceipts'> => ({
+  attempts: attempts.map((attempt) =>
+    attempt.number === attempts.length ? { ...attempt, status: 'declined', withdrawnAt: time } : attempt,
+  ),
+  withdrawnReceipts: [...withdrawnReceipts, data.reference],
+});
 
 export const setUnpaidCase = (payment: StoredPayment, state: 'open' | 'closed'): StoredPayment =>
   payment.withdrawal ? { ...payment, withdrawal: { ...payment.withdrawal, case: state } } : payment;

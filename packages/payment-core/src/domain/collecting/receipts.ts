@@ -1,10 +1,11 @@
 import { isPseudonym } from '@ordermill/contracts';
 import { formatMoney, invalidField, parseMoney } from '@ordermill/kernel';
+import { repayableOf } from '../disputes/repayment.js';
 import type { EventMetadata, PaymentEvent, PaymentEventOf } from '../events.js';
 import { conflict, inMinorUnits, isFree, isOnCredit, leftOf, type StoredPayment } from '../payment.js';
 import { refundRest } from '../refunds/new-refunds.js';
 import { expectPayable } from './attempts.js';
-import { expectNoSurplus, plainReference, referenceUsed } from './surplus.js';
+import { expectNoSurplus, plainReference, receiptOf, referenceUsed } from './surplus.js';
 import { withWithdrawalEnded } from './withdrawal.js';
 
 /** Money that was received outside the gateway. */
@@ -30,13 +31,27 @@ export const receiveMoney = (
 ): readonly PaymentEvent[] => {
   const { orderId, userId, amount, currency, status } = payment;
   // The event needs a reference, but an erased order may get no new text.
-  const receipt = isPseudonym(userId) && (late || payment.withdrawal) ? 'erased' : reference;
-  if (hasReceipt(payment, receipt) || hasReceipt(payment, reference)) {
-    expectRecordedAmount(payment, arrived);
+  const receipt = isPseudonym(userId) && (late || payment.withdrawal || payment.reference !== null) ? 'erased' : reference;
+  const known = receiptOf(payment);
+  if (known && [receipt, reference].map(plainReference).includes(plainReference(known.reference))) {
+    if (differsFrom(payment, arrived, known.amount)) throw referenceUsed(known);
     return [];
   }
   if (!again) expectNotWithdrawn(payment, reference);
   expectNoSurplus(payment, reference);
+  const decision = { policy: 'elsewhere', reason: `received elsewhere: ${receipt}`, seed: null };
+  const received = { userId, amount, currency, decision, attemptId: null, reference: receipt };
+
+  const repayable = repayableOf(payment);
+  if (repayable !== undefined) {
+    if (differsFrom(payment, arrived, repayable))
+      throw invalidField(
+        'amount',
+        `must be the ${repayable} ${currency} that the lost dispute has left unpaid. Record a wrong transfer as a surplus`,
+      );
+    return [{ type: 'payment.confirmed', ...metadata, data: { ...received, amount: repayable, repayment: true } }];
+  }
+
   const hasEndedUnpaid = (status === 'voided' || status === 'declined') && !isFree(payment) && !payment.waived;
   if (!hasEndedUnpaid) expectWaitingForMoney(payment);
   else if (!late)
@@ -45,22 +60,15 @@ export const receiveMoney = (
       `The payment was ${status}, and its order is cancelled. If the money has arrived anyway, send "late": true to record it and open its refund.`,
     );
 
-  const decision = { policy: 'elsewhere', reason: `received elsewhere: ${receipt}`, seed: null };
-  const data = { userId, amount, currency, decision, attemptId: null, reference: receipt, ...waivedRest(payment, arrived) };
+  const data = { ...received, ...waivedRest(payment, arrived) };
   const confirmed: PaymentEventOf<'payment.confirmed'> = { type: 'payment.confirmed', ...metadata, data };
   if (!hasEndedUnpaid) return withWithdrawalEnded(payment, confirmed);
   // A payment has at most one receipt, so the id of the order can name its refund.
   return [confirmed, ...refundRest({ ...payment, receipt }, { refundId: orderId, reason: 'order_cancelled' }, metadata)];
 };
 
-const hasReceipt = ({ receipt }: StoredPayment, reference: string): boolean =>
-  receipt !== null && plainReference(receipt) === plainReference(reference);
-
-const expectRecordedAmount = (payment: StoredPayment, arrived: Receipt['amount']): void => {
-  const { receiptAmount = payment.amount, currency } = payment;
-  if (arrived !== undefined && parseMoney(arrived, currency).minor !== inMinorUnits(payment, receiptAmount))
-    throw referenceUsed({ amount: receiptAmount, currency });
-};
+const differsFrom = (payment: StoredPayment, arrived: Receipt['amount'], expected: string): boolean =>
+  arrived !== undefined && parseMoney(arrived, payment.currency).minor !== inMinorUnits(payment, expected);
 
 const expectNotWithdrawn = ({ withdrawnReceipts = [] }: StoredPayment, reference: string): void => {
   if (withdrawnReceipts.map(plainReference).includes(plainReference(reference)))

@@ -75,11 +75,15 @@ export const plainReference = (reference: string): string =>
 const findMoney = (all: readonly Capture[], reference: string): Capture | undefined =>
   all.find((money) => plainReference(money.reference) === plainReference(reference));
 
-const allMoneyOf = (payment: StoredPayment): readonly Capture[] => {
-  const { receipt, receiptAmount = payment.amount, currency } = payment;
-  const received = receipt === null ? [] : [{ reference: receipt, amount: receiptAmount, currency }];
-  return [...received, ...capturesOf(payment), ...manualSurplusesOf(payment)];
+/** The money that an admin has recorded for the order. A repayment follows only a provider's charge, so there is never more than one. */
+export const receiptOf = (payment: StoredPayment): Capture | undefined => {
+  const { receipt, receiptAmount = payment.amount, repayment, currency } = payment;
+  if (repayment) return { reference: repayment.reference, amount: repayment.amount, currency };
+  return receipt === null ? undefined : { reference: receipt, amount: receiptAmount, currency };
 };
+
+const allMoneyOf = (payment: StoredPayment): readonly Capture[] =>
+  [receiptOf(payment) ?? [], capturesOf(payment), manualSurplusesOf(payment)].flat();
 
 const manualSurplusesOf = (payment: StoredPayment): readonly Capture[] =>
   refundsOf(payment)

@@ -1,10 +1,13 @@
 // An admin takes back a transfer or cash payment that was recorded by mistake. The order is confirmed by then and stays so, so its payment
 // waits for money without a deadline: an expiry would cancel an order whose goods may have left.
 import { sentUnpaidCase } from '@ordermill/contracts';
+import { regainedPartOf } from '../disputes/repayment.js';
+import { totalOwedOf } from '../disputes/stored-disputes.js';
 import type { EventMetadata, PaymentEvent, PaymentEventOf } from '../events.js';
 import { after } from '../evolve.js';
 import { conflict, inMinorUnits, leftOf, type StoredPayment } from '../payment.js';
 import { startRefund } from '../refunds/new-refunds.js';
+import { withReversal } from '../refunds/reversal.js';
 import { refundsOfOrder } from '../refunds/stored-refunds.js';
 
 /**
@@ -20,6 +23,8 @@ export const withdrawReceipt = (
   if (payment.withdrawal || payment.attempts.some(({ number, withdrawnAt }) => number === attempt && withdrawnAt)) return [];
   if (attempt !== undefined && attempt !== payment.attempts.length)
     throw conflict('payment_not_withdrawable', `The order was not paid by attempt ${attempt}.`);
+  if (payment.repayment) return withdrawRepayment(payment, payment.repayment, metadata);
+  if (payment.attempts.at(-1)?.withdrawnAt) return [];
   if (receipt === null)
     throw conflict(
       'payment_not_withdrawable',
@@ -36,6 +41,26 @@ export const withdrawReceipt = (
   const onCredit = payment.paymentMode === 'auto';
   const data = { userId, amount: receiptAmount, currency, reference: receipt, ...(onCredit && { onCredit }) };
   return [{ type: 'payment.confirmation-withdrawn', ...metadata, data }];
+};
+
+/** For money that was paid after a lost dispute. The loss counts as before, so the order is not held. */
+const withdrawRepayment = (
+  payment: StoredPayment,
+  { amount, reference, wasReversed }: NonNullable<StoredPayment['repayment']>,
+  metadata: EventMetadata,
+): readonly PaymentEvent[] => {
+  const { userId, currency, refunds } = payment;
+  if (refunds.some(({ ofRepayment }) => ofRepayment))
+    throw conflict('payment_has_refund', 'The payment has a refund, so it can no longer be withdrawn.');
+  if (regainedPartOf(payment, amount) > totalOwedOf(payment))
+    throw conflict(
+      'payment_has_refund',
+      'The dispute was won, and this money was refunded or its case closed, so it can no longer be withdrawn.',
+    );
+  const data = { userId, amount, currency, reference, repayment: true };
+  const events = [{ type: 'payment.confirmation-withdrawn', ...metadata, data }] as const;
+  // Refunds may since have taken what a partial loss had left.
+  return wasReversed ? events : withReversal(payment, events, 'dispute_lost', metadata);
 };
 
 /** Opens the case of an order whose goods have left, unless the order has been paid or cancelled since. */

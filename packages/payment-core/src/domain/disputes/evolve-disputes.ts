@@ -1,7 +1,7 @@
 // How the events of a dispute change a payment. `reconcile` decides which of these events happen.
 import type { PaymentEventOf } from '../events.js';
 import { noteEarlierLoss } from '../legacy/unrecorded-cancellations.js';
-import { inMinorUnits, leftOf, onlyProvider, type StoredDispute, type StoredPayment } from '../payment.js';
+import { inMinorUnits, leftOf, netRepaymentOf, onlyProvider, type StoredDispute, type StoredPayment } from '../payment.js';
 import { findRefund, removeRefund } from '../refunds/stored-refunds.js';
 import { regainAll, regainPart } from './late-wins.js';
 import { changeDispute, findDispute, mayHavePaidTwice } from './stored-disputes.js';
@@ -38,18 +38,19 @@ const withoutProgress = ({ answered: _answered, returnedWhileOpen: _returned, ..
 export const loseDispute = (payment: StoredPayment, { data }: PaymentEventOf<'payment.dispute-closed'>): StoredPayment => {
   const { disputeId, amount, returned, refundedBefore, surplus, opensCase } = data;
   const known = findDispute(payment, disputeId);
-  const lost = changeDispute(noteEarlierLoss(payment, known), disputeId, ({ returned: _earlier, ...dispute }) => ({
+  const lost = changeDispute(noteEarlierLoss(payment, known), disputeId, ({ returned: _earlier, isRepaid, ...dispute }) => ({
     ...dispute,
     status: 'lost',
     amount,
     ...(returned !== undefined && { returned }),
     ...(refundedBefore !== undefined && { refundedBefore }),
+    ...(isRepaid && Number(amount) <= Number(dispute.amount) && { isRepaid }),
     ...(opensCase && { isNewLoss: true }),
   }));
   if (surplus) return lost;
   const newlyReturned = inMinorUnits(payment, returned) - inMinorUnits(payment, known?.returned);
   // The bank also returns money that it took although we had refunded it. That money was never part of the loss.
-  const regained = Math.min(newlyReturned, leftOf(payment).minor);
+  const regained = Math.min(newlyReturned, leftOf(lost).minor);
   return regained > 0 ? regainPart(lost, disputeId, regained) : lost;
 };
 
@@ -57,14 +58,22 @@ export const loseDispute = (payment: StoredPayment, { data }: PaymentEventOf<'pa
 export const winDispute = (payment: StoredPayment, { data }: PaymentEventOf<'payment.dispute-closed'>): StoredPayment => {
   const { disputeId } = data;
   const loss = findRefund(payment, disputeId);
-  let won = payment;
-  if (loss && !loss.isOfSurplus) {
-    won = regainAll(payment, loss);
-    // The order and its vouchers have followed this status and do not change back, so the payment does not either.
-    if (payment.status === 'refunded') won = { ...won, staysRefunded: true };
-  }
-  won = removeRefund(won, disputeId); // The loss has the id of its dispute.
-  return changeDispute(won, disputeId, ({ returned: _part, isNewLoss: _loss, ...dispute }) => ({ ...dispute, status: 'won' }));
+  // The bank also returns what it took beyond the loss, for which the customer may have paid again.
+  const repaidExcess = Math.max(0, netRepaymentOf(markWon(payment, disputeId)) - netRepaymentOf(payment));
+  const regained = (loss && !loss.isOfSurplus ? inMinorUnits(payment, loss.amount) : 0) + repaidExcess;
+  if (regained === 0) return markWon(payment, disputeId);
+
+  const won = markWon(regainAll(payment, disputeId, regained), disputeId);
+  // The order and its vouchers have followed this status and do not change back, so the payment does not either.
+  return payment.status === 'refunded' ? { ...won, staysRefunded: true } : won;
+};
+
+const markWon = (payment: StoredPayment, disputeId: string): StoredPayment => {
+  const withoutLoss = removeRefund(payment, disputeId); // The loss has the id of its dispute.
+  return changeDispute(withoutLoss, disputeId, ({ returned: _part, isNewLoss: _loss, isRepaid: _isRepaid, ...dispute }) => ({
+    ...dispute,
+    status: 'won',
+  }));
 };
 
 /** An admin has dealt with what the dispute left, without a refund. */

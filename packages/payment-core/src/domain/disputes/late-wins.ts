@@ -1,7 +1,7 @@
 // What the customer is owed if a lost dispute is won later, wholly or in part. Numbers are in minor units.
 //
 //   loss       What the bank took in a lost dispute, and gave to the customer.
-//   covered    Refunds that the customer was due, but did not get because a loss had paid them.
+//   covered    Refunds that the customer was due, but did not get because a loss had paid them, and what they paid again.
 //   regained   What the merchant gets back of a loss. The customer loses it, so it covers nothing any more.
 //   owed       The regained money that belongs to the customer. While something is owed, the dispute is a case for an admin.
 //   kept       The rest of the regained money, which belongs to the merchant as far as we know.
@@ -17,8 +17,7 @@
 // If the order had been cancelled, all 100.00 would be owed after the win. The win neither restores a refund that the
 // loss removed nor resumes one that it stopped: an admin decides.
 import { mayBeCancelledByEarlierLoss } from '../legacy/unrecorded-cancellations.js';
-import { inMinorUnits, leftOf, type StoredPayment } from '../payment.js';
-import type { Refund } from '../refunds/refund.js';
+import { leftOf, type StoredPayment } from '../payment.js';
 import { coveredOf, findDispute, lateWinOf, lossOf, owedOf, withCovered, withLateWin, withOwed } from './stored-disputes.js';
 
 /** The customer gets `unpaid` less than they are due. That is remembered only if a loss is the cause. */
@@ -43,8 +42,7 @@ export const regainPart = (payment: StoredPayment, disputeId: string, regained: 
 };
 
 /** A lost dispute is won. `payment` still has the loss among its refunds. */
-export const regainAll = (payment: StoredPayment, { id: disputeId, amount }: Refund): StoredPayment => {
-  const regained = inMinorUnits(payment, amount);
+export const regainAll = (payment: StoredPayment, disputeId: string, regained: number): StoredPayment => {
   const newlyOwed = customersShareOf(payment, regained);
   const owedForRegainedPart = findDispute(payment, disputeId)?.returned ? owedOf(payment, disputeId) : 0;
   const owed = newlyOwed + (mayHaveNoGoods(payment) ? leftOf(payment).minor : owedForRegainedPart);
@@ -66,4 +64,5 @@ const customersShareOf = (payment: StoredPayment, regained: number): number =>
 const uncover = (payment: StoredPayment, regained: number): StoredPayment =>
   withCovered(payment, Math.max(0, coveredOf(payment) - regained));
 
-const mayHaveNoGoods = (payment: StoredPayment): boolean => payment.isCancelled === true || mayBeCancelledByEarlierLoss(payment);
+export const mayHaveNoGoods = (payment: StoredPayment): boolean =>
+  payment.isCancelled === true || mayBeCancelledByEarlierLoss(payment);

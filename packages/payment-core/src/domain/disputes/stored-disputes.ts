@@ -38,6 +38,9 @@ export const withCovered = (payment: StoredPayment, covered: number): StoredPaym
 export const owedOf = (payment: StoredPayment, disputeId: string): number =>
   inMinorUnits(payment, findDispute(payment, disputeId)?.owed);
 
+export const totalOwedOf = (payment: StoredPayment): number =>
+  (payment.disputes ?? []).reduce((total, { owed }) => total + inMinorUnits(payment, owed), 0);
+
 /** Owing nothing ends the case. */
 export const withOwed = (payment: StoredPayment, disputeId: string, minor: number): StoredPayment =>
   changeDispute(payment, disputeId, ({ owed: _owed, ...dispute }) =>

@@ -2,6 +2,7 @@
 import { coverByLoss, reduceOwed } from '../disputes/late-wins.js';
 import { lossOf } from '../disputes/stored-disputes.js';
 import type { PaymentEventOf } from '../events.js';
+import { isDiscard } from '../legacy/unmarked-discards.js';
 import { inMinorUnits, isAllWaived, leftOf, receivedOf, type StoredPayment, sumOf } from '../payment.js';
 import { failures, hasRequest, isPaid, type Refund } from './refund.js';
 import {
@@ -51,21 +52,21 @@ export const resizeRefund = (payment: StoredPayment, event: PaymentEventOf<'paym
   const { refundId, amount } = event.data;
   const before = findRefund(payment, refundId);
   const resized = updateStatus(storeAmount(payment, refundId, amount));
-  if (!before || !staysDue(payment, before, event.actor)) return resized;
+  if (!before || !staysDue(payment, before, isDiscard(event))) return resized;
   return coverByLoss(resized, inMinorUnits(payment, before.amount) - inMinorUnits(payment, amount));
 };
 
-/** Whether the customer is still due what `actor` takes off a refund. */
-const staysDue = (payment: StoredPayment, refund: Refund, actor: string): boolean => {
+/** Whether the customer is still due what is taken off a refund. */
+const staysDue = (payment: StoredPayment, refund: Refund, isDiscarded: boolean): boolean => {
   if (refund.isOfSurplus || refund.kind === 'dispute-loss') return false;
   // The service itself reduces a refund only because of what the gateway reports.
-  if (actor === 'payment') return true;
+  if (!isDiscarded) return true;
   // An admin who discards a refund no longer wants to pay it, unless they discard it because a lost dispute has paid it.
   return refund.state === 'stopped-by-loss' && lossOf(payment) !== undefined;
 };
 
 /** A payment is `refunded` while all received money has been paid back, and stays so after a late win. */
-const updateStatus = (payment: StoredPayment, reason = payment.reason): StoredPayment => {
+export const updateStatus = (payment: StoredPayment, reason = payment.reason): StoredPayment => {
   if (payment.staysRefunded) return payment;
   if (isAllPaidBack(payment)) return payment.status === 'refunded' ? payment : { ...payment, status: 'refunded', reason };
   return payment.status === 'refunded' ? { ...payment, status: 'confirmed' } : payment;

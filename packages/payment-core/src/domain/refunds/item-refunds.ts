@@ -1,6 +1,6 @@
 import { parseMoney } from '@ordermill/kernel';
 import type { EventMetadata, PaymentEvent } from '../events.js';
-import { leftOf, type StoredPayment, sumOf } from '../payment.js';
+import { isOnCredit, leftOf, type StoredPayment, sumOf } from '../payment.js';
 import { startRefund } from './new-refunds.js';
 
 /** The refund that an order asks for when some of its items are cancelled, or when a return has arrived. */
@@ -23,8 +23,10 @@ export const refundItems = (payment: StoredPayment, request: ItemRefund, metadat
   const { status, currency, claims = [] } = payment;
   const { reason, number, amount, covered, kept } = request;
   if (claims.some((claim) => claim.reason === reason && claim.number === number)) return [];
-  // Only after a withdrawal can items leave an unpaid order that a provider then charges. A lost dispute would lower `kept` too.
-  const needsPrice = kept !== undefined && payment.withdrawnReceipts !== undefined && !payment.disputes?.length;
+  // Items can leave an unpaid order only on credit or after a withdrawal, and the order may not know yet that it was paid since.
+  const mayHaveBeenUnpaid = isOnCredit(payment) || payment.receipt !== null || payment.withdrawnReceipts !== undefined;
+  // A lost dispute would lower `kept` too.
+  const needsPrice = kept !== undefined && mayHaveBeenUnpaid && !payment.disputes?.length;
   const data = { reason, number, amount, ...(covered !== undefined && { covered }), ...(needsPrice && { kept }) };
   const claimed: PaymentEvent = { type: 'payment.refund-claimed', ...metadata, data };
   const hasMoney = (status === 'confirmed' || status === 'refunded') && payment.policy !== 'credit-limit';

@@ -1,10 +1,10 @@
 // How a refund begins: an admin asks for it, or the order is cancelled.
-import { compareMoney, DomainError, formatMoney, type Money, parseMoney } from '@ordermill/kernel';
+import { compareMoney, DomainError, formatMoney, type Money, parseMoney, subtractMoney } from '@ordermill/kernel';
 import { orderAccountOf } from '../balance/balance.js';
 import { lateWinOf, lossOf } from '../disputes/stored-disputes.js';
-import type { EventMetadata, PaymentEvent } from '../events.js';
+import type { EventMetadata, PaymentEvent, PaymentEventOf } from '../events.js';
 import { hasSettledEarlierLoss } from '../legacy/unrecorded-cancellations.js';
-import { conflict, isOnCredit, leftOf, type StoredPayment } from '../payment.js';
+import { conflict, firstPaymentOf, isOnCredit, leftOf, type StoredPayment, sumOf } from '../payment.js';
 import { refundResized } from './refund-events.js';
 import { isReversed, reversed, withReversal } from './reversal.js';
 import { kindOf } from './stored-refunds.js';
@@ -72,11 +72,11 @@ export const refundCancelled = (
   return startRefund(payment, request, left, metadata);
 };
 
-/** If a refund was paid twice, the customer has all the money before all of it was meant. The cancellation makes that right. */
+/** If a refund was paid twice, the customer has all the money before all of it was due. The cancellation makes that right. */
 const claimAll = (payment: StoredPayment, metadata: EventMetadata): readonly PaymentEvent[] => {
-  const { meant, received } = orderAccountOf(payment);
+  const { due, received } = orderAccountOf(payment);
   // A team's own repository may not store the intents.
-  if (!payment.intents || meant >= received) return [];
+  if (!payment.intents || due >= received) return [];
   return [
     { type: 'payment.refund-claimed', ...metadata, data: { reason: 'order_cancelled', number: 0, amount: payment.amount } },
   ];
@@ -91,12 +91,15 @@ export const refundRest = (payment: StoredPayment, request: RefundRequest, metad
 
 /** Money goes back the way it came. */
 export const startRefund = (
-  { userId, currency, reference, receipt }: StoredPayment,
+  payment: StoredPayment,
   { refundId, reason, number }: RefundRequest & { readonly number?: number },
   money: Money,
   metadata: EventMetadata,
 ): readonly PaymentEvent[] => {
+  const { userId, currency, reference, receipt } = payment;
   const data = { refundId, amount: formatMoney(money), reason, ...(number !== undefined && { number }) };
+  if (payment.repayment) return splitRefund(payment, { type: 'payment.refund-requested', ...metadata, data }, money);
+
   const cameThroughGateway = reference !== null;
   if (cameThroughGateway) return [{ type: 'payment.refund-requested', ...metadata, data }];
 
@@ -106,4 +109,26 @@ export const startRefund = (
 
   // Either an admin records a transfer that they have returned, or a policy approved the order and no money has moved.
   return [{ type: 'payment.refunded', ...metadata, data: { userId, currency, ...data } }];
+};
+
+/** The id of the second part of a refund that was split. */
+export const idOfPartByHand = (refundId: string): string => `${refundId}-by-hand`;
+
+/** After a repayment, the gateway refunds what it still has, and an admin pays the rest by hand. */
+const splitRefund = (
+  payment: StoredPayment,
+  whole: PaymentEventOf<'payment.refund-requested'>,
+  money: Money,
+): readonly PaymentEvent[] => {
+  const ofCharge = payment.refunds.filter(({ surplus, ofRepayment }) => !surplus && !ofRepayment);
+  const atGateway = subtractMoney(firstPaymentOf(payment), sumOf(ofCharge, payment.currency));
+  const rest = subtractMoney(money, atGateway);
+  if (rest.minor === 0) return [whole];
+
+  const byHand = { ...whole.data, amount: formatMoney(rest), manual: true, ofRepayment: true } as const;
+  if (atGateway.minor === 0) return [{ ...whole, data: byHand }];
+  return [
+    { ...whole, data: { ...whole.data, amount: formatMoney(atGateway) } },
+    { ...whole, data: { ...byHand, refundId: idOfPartByHand(byHand.refundId) } },
+  ];
 };

@@ -22,7 +22,11 @@ export const refundStopped = (
   data: { ...describeRefund(payment, refund), code },
 });
 
-export const refundResized = (refundId: string, amount: Money, metadata: EventMetadata): PaymentEvent => ({
+export const refundResized = (
+  refundId: string,
+  amount: Money,
+  metadata: EventMetadata,
+): PaymentEventOf<'payment.refund-resized'> => ({
   type: 'payment.refund-resized',
   ...metadata,
   data: { refundId, amount: formatMoney(amount) },

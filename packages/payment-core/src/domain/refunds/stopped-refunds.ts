@@ -46,7 +46,8 @@ export const discardRefund = (payment: StoredPayment, refundId: string, metadata
   const refund = getRefund(payment, refundId);
   if (!allows(refund, 'discard')) throw notStopped(refund);
   if (isMandatory(payment, refund)) throw conflict('refund_owed', explainMandatory(refund));
-  const removed = refundResized(refund.id, { minor: 0, currency: payment.currency }, metadata);
+  const resized = refundResized(refund.id, { minor: 0, currency: payment.currency }, metadata);
+  const removed: PaymentEvent = { ...resized, data: { ...resized.data, discarded: true } };
   if (refund.kind !== 'items') return [removed];
   // The order shows the refund of each cancellation and return, so it needs a public event.
   const failure = refundStopped(payment, refund, refund.failureCode ?? 'refund_failed', metadata);

@@ -99,10 +99,11 @@ const stateOf = (payment: StoredPayment, stored: StoredRefund): RefundState => {
   }
 };
 
-const chargeOf = (payment: StoredPayment, stored: StoredRefund): Refund['charge'] =>
-  stored.surplus
-    ? { ...stored.surplus, ...onlyProvider(stored) }
-    : { reference: payment.reference, currency: payment.currency, ...onlyProvider(payment) };
+const chargeOf = (payment: StoredPayment, stored: StoredRefund): Refund['charge'] => {
+  if (stored.surplus) return { ...stored.surplus, ...onlyProvider(stored) };
+  if (stored.ofRepayment) return { reference: null, currency: payment.currency };
+  return { reference: payment.reference, currency: payment.currency, ...onlyProvider(payment) };
+};
 
 const requestIdOf = ({ requestIds = {} }: StoredPayment, stored: StoredRefund): string | undefined => {
   if (!beginsAtGateway(kindOf(stored))) return stored.id;

@@ -6,7 +6,21 @@ import type { StoredPayment } from '../../../src/domain/payment.js';
 import { confirmRefund, discardRefund, retryRefund } from '../../../src/domain/refunds/stopped-refunds.js';
 import { reconcile } from '../../../src/domain/reports/reconcile.js';
 import type { GatewayReport, ReportedRefund } from '../../../src/domain/reports/report.js';
-import { adminRefund, cancel, confirmed, dispute, items, refuse, report, stated, type Step, take, yen } from '../steps.js';
+import {
+  adminRefund,
+  cancel,
+  confirmed,
+  dispute,
+  items,
+  receive,
+  refuse,
+  report,
+  stated,
+  type Step,
+  take,
+  withdraw,
+  yen,
+} from '../steps.js';
 
 const byAdmin = { ...stated, actor: 'ann' };
 
@@ -154,6 +168,32 @@ describe('The balance of a payment', () => {
     expect(caseOf(take(withdrawn, remove, chargeAgain))).to.equal(25);
     expect(caseOf(take(withdrawn, chargeAgain, remove))).to.equal(25);
     expect(caseOf(take(withdrawn, remove, chargeAgain, adminRefund('25')))).to.equal(0);
+  });
+
+  const returnHalf = items(2, '0', { kept: '50' });
+  const invoices: typeof stories = [
+    ['the kept goods are paid', 0, [returnHalf, receive('50')]],
+    ['too little is recorded', -45, [returnHalf, receive('5')]],
+    ['too little is recorded and accepted', 0, [returnHalf, receive('5'), accept]],
+    ['too little is withdrawn, and the whole sum recorded', 0, [returnHalf, receive('5'), withdraw, receive('50')]],
+    ['too little is recorded, and the other goods come back', 0, [returnHalf, receive('5'), items(3, '50', { kept: '0' })]],
+    ['nothing is paid, and the order is cancelled', 0, [returnHalf, receive('0'), cancel(false)]],
+    ['returned goods are paid', 50, [returnHalf, receive()]],
+    ['the return is learnt after the payment', 50, [receive(), returnHalf]],
+    ['returned goods are paid and refunded', 0, [returnHalf, receive(), adminRefund('50')]],
+    ['paid goods come back', 0, [receive(), items(2, '50', { kept: '50' })]],
+    ['a promised refund is taken off the amount', 0, [receive(), withdraw, items(2, '50', { kept: '50' }), receive('50')]],
+    ['a removal has no price', 0, [returnHalf, items(3, '0'), receive('5')]],
+  ];
+  for (const [what, difference, steps] of invoices)
+    it(`is off by ${difference} on an invoice if ${what}`, () =>
+      expect(caseOf(take(confirmed('credit-limit'), ...steps))).to.equal(difference));
+
+  it('knows a discarded refund by its event, and by its actor only in the events of earlier releases', () => {
+    const stopped = [adminRefund('30'), refuse('refused')];
+    const unmarked: Step = () => [{ type: 'payment.refund-resized', ...byAdmin, data: { refundId: 'r1', amount: '0' } }];
+    expect(caseOf(play(...stopped, (payment) => discardRefund(payment, 'r1', stated)))).to.equal(0);
+    expect(caseOf(play(...stopped, unmarked))).to.equal(0);
   });
 
   it('is accepted once, and only with the amount that the admin saw', () => {
