@@ -17,6 +17,7 @@ declare
   of_priority smallint;
   lane eventing.group_lanes;
   obstacle record;
+  plain record;
   taken record;
   -- The jobs of all turns are claimed by one update at the end, which is much cheaper than one for each.
   claimed_rows tid[] := '{}';
@@ -34,6 +35,18 @@ declare
 begin
   perform eventing.record_starts(request, moment);
   perform eventing.wake_lanes(request, cursors.priorities, moment);
+
+  if eventing.has_plain_turns(request, cursors.priorities) then
+    of_priority := cursors.priorities[1];
+    moment := greatest(clock_timestamp(), moment + interval '1 microsecond');
+    plain := eventing.take_plain_turns(request, of_priority, cursors.reached[of_priority], moment);
+    claimed_rows := plain.row_ids;
+    claimed_ids := plain.ids;
+    claimed_turns := plain.ids;
+    bytes := plain.bytes;
+    cursors.reached[of_priority] := plain.continue_from;
+    moment := plain.ended_at;
+  end if;
 
   <<priorities>>
   foreach of_priority in array cursors.priorities loop
@@ -255,6 +268,58 @@ begin
   if urgent.due is not null then
     until := moment + interval '50 ms';
   end if;
+end $$;
+
+-- Whether each turn of this claim is one job, and what one lane takes cannot keep another lane from taking its job.
+create or replace function eventing.has_plain_turns(request eventing.lane_request, priorities smallint[]) returns boolean
+language sql immutable as $$
+  select request.max_per_turn = 1 and request.max_jobs > 1 and request.max_per_subject >= request.max_jobs
+    and request.spacing_ms is null and not request.has_unique_ids
+    and not request.is_timers and cardinality(priorities) = 1 and priorities[1] <> 10
+$$;
+
+-- Does what take_turn would do for the lanes that need no decision, because their earlier jobs are gone and their first job can start. One
+-- statement for all of them costs a fraction of their visits.
+--
+-- It looks at no more lanes than the claim wants jobs, so the claim has room left for each lane that it leaves out. Those lanes stay in front,
+-- from `continue_from` on, and the others move to the back in their order.
+create or replace function eventing.take_plain_turns(request eventing.lane_request, of_priority smallint, reached timestamptz, moment timestamptz,
+  out row_ids tid[], out ids uuid[], out bytes bigint, out continue_from timestamptz, out ended_at timestamptz)
+language plpgsql set enable_hashjoin = off set enable_mergejoin = off as $$
+declare
+  claim_ends timestamptz := moment + request.lease_ms * interval '1 ms';
+begin
+  with first_lanes as (
+    select ctid as lane_row, *, moment + row_number() over (order by due rows current row) * interval '1 microsecond' as turn_at
+    from eventing.group_lanes
+    where consumer = request.consumer and priority = of_priority and isfinite(due) and due between reached and moment
+    order by due limit request.max_jobs),
+  visit as (
+    select lane.lane_row, lane.due as lane_due, lane.turn_at, job.*
+    from first_lanes lane
+    left join lateral (
+      select ctid as job_row, id, due, subject, claimed_until, octet_length(body) as size,
+        lead(due, 1, 'infinity') over (order by due, id rows current row) as next_due
+      from eventing.jobs
+      where consumer = lane.consumer and priority = lane.priority and group_key = lane.group_key and (due, id) >= (lane.since, lane.since_id)
+      order by due, id limit 1) job
+    on job.due <= moment and job.claimed_until is null and job.subject <> all (request.busy_subjects)
+      and job.size <= request.max_bytes / request.max_jobs
+      and lane.checked_at between moment - interval '59 s' and moment
+      and not exists (select from eventing.jobs where id = any (lane.running::uuid[]))),
+  stored as (
+    update eventing.group_lanes
+    set written_at = turn_at, last_turn_at = turn_at, due = least(greatest(next_due, turn_at), claim_ends, turn_at + interval '1 minute'),
+      waits_for = null, since = visit.due, since_id = visit.id, running = array[visit.id::text], turns = array[visit.id], first_claim_ends = claim_ends
+    from visit
+    where visit.id is not null and group_lanes.ctid = visit.lane_row)
+  select coalesce(array_agg(job_row) filter (where id is not null), '{}'),
+    coalesce(array_agg(id order by turn_at) filter (where id is not null), '{}'),
+    coalesce(sum(size), 0),
+    coalesce(min(lane_due) filter (where id is null), max(lane_due), reached),
+    coalesce(max(turn_at), moment)
+  into row_ids, ids, bytes, continue_from, ended_at
+  from visit;
 end $$;
 
 -- Chooses the next jobs of a lane, and moves the lane to the back, or to the time at which it can continue. The id of the first job names the turn.
