@@ -53,6 +53,19 @@ interface Plan {
 /** Undefined unless the statement is a frequent one. */
 export const planKeyOf = ({ name, planKey }: Statement): string | undefined => planKey ?? name;
 
+/** Sends statements in one round trip if the client allows it. Resolves with the rows of the last one, and the others must have none. */
+export const sendAll = (client: Pick<Client, 'query'>, statements: readonly Statement[]): Promise<never[]> => {
+  const plans = PgPlans.of(client);
+  const last = statements.at(-1);
+  return plans && last ? plans.send(client, last, statements.slice(0, -1)) : sendOneByOne(client, statements);
+};
+
+const sendOneByOne = async (client: Pick<Client, 'query'>, statements: readonly Statement[]): Promise<never[]> => {
+  let result: QueryResult<never> | undefined;
+  for (const { text, values } of statements) result = await client.query<never>(text, values as unknown[]);
+  return result?.rows ?? [];
+};
+
 const planners = new WeakMap<object, PgPlans>();
 
 /** Sends several statements in one round trip, and keeps the plans of named ones if the connection is direct. */
@@ -87,15 +100,15 @@ export class PgPlans {
   /**
    * Resolves with the rows of `statement`. If one of `before` fails, PostgreSQL skips the rest.
    *
-   * A tracer can replace any query with an ordinary one that has the same text and values, and may do so only now and then. So these must be safe
-   * to run alone: they are BEGIN if that is to be sent, and otherwise the statement.
+   * A tracer can replace any query with an ordinary one that has the same text and values, and may do so only now and then. So these are those
+   * of the first statement that must run, and the others follow one by one if the query was replaced.
    */
   async send(client: Pick<Client, 'query'>, statement: Statement, before: readonly Statement[] = []): Promise<never[]> {
     // In pipeline mode, a statement is sent before the answer to a DISCARD has arrived.
     const isCheckDue =
       this.isDirect === undefined && planKeyOf(statement) !== undefined && !('pipeline' in client && client.pipeline);
     const steps = [...before, ...(isCheckDue ? [readBackend] : []), statement];
-    const shown = before.includes(beginStatement) ? beginStatement : statement;
+    const [shown, ...following] = [...before.filter((step) => step !== planForLargeTables), statement];
     const used = new Map<Plan, string>();
     const progress = { isWritten: false };
     const write = (connection: Connection): void => {
@@ -124,7 +137,7 @@ export class PgPlans {
     for (const [plan, text] of used) plan.text = text;
     if (!progress.isWritten) {
       this.isBypassed = true;
-      if (shown !== statement) results = [await client.query(statement.text, statement.values as unknown[])];
+      if (following.length > 0) return sendOneByOne(client, following);
     } else if (isCheckDue) {
       this.isDirect = isDirectConnection(client, results.at(-2)?.rows[0]?.pid);
     }

@@ -1,6 +1,8 @@
 import type { Client, Pool, PoolClient } from 'pg';
+import { type CommitPlan, offerCombinedCommits } from '../core/combined-commits.js';
 import { type DatabaseClient, longestStatementMs, type Statement, TransactionRequiredError } from '../core/database-client.js';
-import { ignore, rolledBack, throwUnconnected } from './failures.js';
+import { ignore, throwUnconnected } from './failures.js';
+import { canCombine, commit } from './pg-commit.js';
 import { connectionOf } from './pg-connection.js';
 import { PgLoan } from './pg-loan.js';
 import { beginStatement, PgPlans, planForLargeTables, planKeyOf } from './pg-plans.js';
@@ -9,7 +11,7 @@ import { abandonConnection, listenForErrors, PgSession } from './pg-session.js';
 /** Adapts a `pg` pool. As `tx`, pass a client of the pool on which you have run BEGIN. */
 export const fromPg = (pool: Pool): DatabaseClient<PoolClient> => {
   listenForErrors(pool);
-  return {
+  const adapter: DatabaseClient<PoolClient> = {
     // `pool.query` would close the connection after any error.
     query: async (statement) => {
       const client = await pool.connect();
@@ -20,25 +22,10 @@ export const fromPg = (pool: Pool): DatabaseClient<PoolClient> => {
         client.release(!session.isUsable);
       }
     },
-    async transaction(this: Partial<DatabaseClient<PoolClient>> | undefined, work, options) {
-      const client = await pool.connect().catch(throwUnconnected);
-      const session = PgSession.take(client);
-      try {
-        // A service may have replaced `queryIn`.
-        if (options?.startsWithQueryIn && this?.queryIn === queryIn) session.isBeginDue = true;
-        else await begin(session);
-        const result = await work(client);
-        if (session.lost) throw session.lost;
-        const { command } = await client.query('commit');
-        if (command === 'ROLLBACK') throw rolledBack();
-        session.checkNotRolledBack();
-        return result;
-      } catch (error) {
-        await session.recover(error);
-        throw error;
-      } finally {
-        client.release(!session.isUsable);
-      }
+    transaction(this: Partial<DatabaseClient<PoolClient>> | undefined, work, options) {
+      // A service may have replaced `queryIn`.
+      const defersBegin = options?.startsWithQueryIn === true && this?.queryIn === queryIn;
+      return transact(pool, work, { defersBegin, plan: {} });
     },
     queryIn,
     lend: (tx) => {
@@ -50,6 +37,33 @@ export const fromPg = (pool: Pool): DatabaseClient<PoolClient> => {
     endOf,
     ...ownConnections(pool),
   };
+  offerCombinedCommits<PoolClient>(adapter, {
+    transaction: (work, plan) => transact(pool, work, { defersBegin: true, plan }),
+    canCombine,
+  });
+  return adapter;
+};
+
+const transact = async <Result>(
+  pool: Pool,
+  work: (tx: PoolClient) => Promise<Result>,
+  { defersBegin, plan }: { readonly defersBegin: boolean; readonly plan: CommitPlan },
+): Promise<Result> => {
+  const client = await pool.connect().catch(throwUnconnected);
+  const session = PgSession.take(client);
+  try {
+    if (defersBegin) session.isBeginDue = true;
+    else await begin(session);
+    const result = await work(client);
+    if (session.lost) throw session.lost;
+    await commit(session, plan);
+    return result;
+  } catch (error) {
+    await session.recover(error);
+    throw error;
+  } finally {
+    client.release(!session.isUsable);
+  }
 };
 
 /** Creates a client the way the pool does. The pool's options hide the password, so they cannot be copied. A fake pool may lack both members. */

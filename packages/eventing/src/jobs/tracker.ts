@@ -1,6 +1,7 @@
 import { throughOutage } from '../consumers/without-transaction.js';
 import { pausedFor, Signal } from '../core/background.js';
 import { batched } from '../core/collections.js';
+import type { LastStep } from '../core/combined-commits.js';
 import { asOutage, lockTimeout, nameOf, type Queryable, sqlStateOf, throwOutage } from '../core/database-client.js';
 import { contextOf, type OnError } from '../core/errors.js';
 import { type CloudEvent, scheduleSource, timerSource } from '../core/event.js';
@@ -8,6 +9,7 @@ import { extensionsOf } from '../core/extensions.js';
 import type { Failure, Message } from '../core/ports.js';
 import type { Attempt } from '../engine/attempt.js';
 import type { Work } from '../engine/tasks.js';
+import { leaveHandlerRole } from '../postgres/roles.js';
 import { isUnclaimed, storable, unflushed } from '../postgres/sql.js';
 import { errorTextOf } from '../queue/stored-messages.js';
 
@@ -54,22 +56,25 @@ export class Tracker {
     return { ...work, run: (attempt) => (attempt.events.some(isJob) ? this.run(work, attempt) : work.run(attempt)) };
   }
 
-  /** The last step in the transaction of a handler. It fails if a cancellation has won. */
-  readonly lastStepOf = (attempt: Attempt, events: readonly CloudEvent[]): ((tx: Queryable) => Promise<void>) | undefined => {
+  /** The last step in the transaction of a handler, which began with `role`. It fails if a cancellation has won. */
+  readonly lastStepOf = (attempt: Attempt, events: readonly CloudEvent[], role: string): LastStep | undefined => {
     if (!this.running.has(attempt)) return undefined;
-    const { hasTransaction } = this.options;
+    const { consumer, hasTransaction } = this.options;
     const result = hasTransaction ? this.resultOf(attempt) : undefined;
     const endings = events.filter(isJob).map((event) => ({ event, attempt: attempt.numberOf(event), result }));
-    return async (tx) => {
-      if ((await this.record(tx, hasTransaction ? 'done' : 'committed', endings)) === 'cancelled') throw new JobCancelled();
+    const record = {
+      name: 'record-handled-jobs',
+      text: 'select 1 as never where not eventing.record_handled_jobs($1::text, $2::text, $3::text::json)',
+      values: [consumer, hasTransaction ? 'done' : 'committed', encodeEndings(endings)],
     };
+    return { statements: [leaveHandlerRole(role), record], explain };
   };
 
   /** Resolves with false if the job was cancelled or is done, because it must not become a dead letter then. */
   async recordFailure(decode: Work['decode'], message: Message, { event: name, tries, error }: Failure): Promise<boolean> {
     if (!name || message.envelope?.kind) return true;
     const ending = { event: decode(message), attempt: tries, error: errorTextOf(error) };
-    return (await this.record(this.options.database, 'failed', [ending])) === 'recorded';
+    return (await this.record('failed', [ending])) === 'recorded';
   }
 
   /** Applies cancellations until the instance stops and its last handler has ended. Never rejects. */
@@ -142,7 +147,7 @@ export class Tracker {
     const result = this.resultOf(attempt);
     const isSkipped = attempt.begunAt === undefined;
     const endings = events.map((event) => ({ event, attempt: attempt.numberOf(event), result, isSkipped }));
-    await throughOutage(attempt, () => this.record(this.options.database, 'done', endings, unflushed).catch(throwOutage));
+    await throughOutage(attempt, () => this.record('done', endings, unflushed).catch(throwOutage));
     return undefined;
   }
 
@@ -171,26 +176,15 @@ export class Tracker {
   });
 
   /** Resolves with 'recorded', or with the final state that a job already has. `setting` is SQL that runs with the statement. */
-  private async record(
-    database: Queryable,
-    state: string,
-    endings: readonly Ending[],
-    setting = `''`,
-  ): Promise<string | undefined> {
-    const jobs = endings.map(({ event, isSkipped, ...ending }) => ({
-      ...ending,
-      source: storable(event.source),
-      id: storable(event.id),
-      ...(!isSkipped && { subject: storable(event.subject), extensions: extensionsOf(event) }),
-    }));
+  private async record(state: string, endings: readonly Ending[], setting = `''`): Promise<string | undefined> {
+    const { database, consumer } = this.options;
     const text = `select eventing.record_jobs($1::text, $2::text, $3::text::json) as outcome, ${setting} as setting`;
-    const statement = { name: nameOf('record-jobs', text), text, values: [this.options.consumer, state, JSON.stringify(jobs)] };
+    const statement = { name: nameOf('record-jobs', text), text, values: [consumer, state, encodeEndings(endings)] };
     try {
       const [row] = await database.query<{ outcome: string }>(statement);
       return row?.outcome;
     } catch (error) {
-      // The job has given way to a transaction that is cancelling it, which costs no attempt.
-      throw sqlStateOf(error) === lockTimeout ? asOutage(error) : error;
+      throw explain(error);
     }
   }
 
@@ -210,3 +204,24 @@ export class Tracker {
     }
   }
 }
+
+const encodeEndings = (endings: readonly Ending[]): string => {
+  const jobs = endings.map(({ event, isSkipped, ...ending }) => ({
+    ...ending,
+    source: storable(event.source),
+    id: storable(event.id),
+    ...(!isSkipped && { subject: storable(event.subject), extensions: extensionsOf(event) }),
+  }));
+  return JSON.stringify(jobs);
+};
+
+/** The SQLSTATE that eventing.record_handled_jobs raises. */
+const jobCancelled = 'P0C01';
+
+const explain = (error: unknown): unknown => {
+  const state = sqlStateOf(error);
+  if (state === jobCancelled) return new JobCancelled();
+  // The job has given way to a transaction that is cancelling it, which costs no attempt.
+  if (state === lockTimeout) return asOutage(error);
+  return error;
+};

@@ -11,7 +11,6 @@ import {
   recordsOf,
   storedKeyOf,
 } from './inbox-records.js';
-import { withRole } from './roles.js';
 
 /**
  * The inbox of handlers that do not share a transaction, as with `transaction: false`. Each handler has its own record, whose id is the event's id
@@ -35,8 +34,8 @@ export class HandlerInbox<Tx> {
       if (!added[0]) return undefined;
       if (added.length < suffixes.length && !(await this.wasErased(steps, event))) return undefined;
       const result = await steps.call(work);
-      const step = this.options.lastStepOf?.(attempt, [event]);
-      if (step) await withRole(steps, added[0].role, step);
+      const step = this.options.lastStepOf?.(attempt, [event], added[0].role);
+      if (step) await steps.finishWith(step);
       return result;
     });
   }

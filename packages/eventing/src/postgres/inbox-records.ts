@@ -1,8 +1,9 @@
+import type { LastStep } from '../core/combined-commits.js';
 import { DatabaseUnavailable, lockTimeout, type Queryable, sqlStateOf, type Statement } from '../core/database-client.js';
 import type { CloudEvent } from '../core/event.js';
 import type { Attempt } from '../engine/attempt.js';
 import { storable } from './sql.js';
-import type { HandlerTransaction, Transactions } from './transactions.js';
+import type { Transactions } from './transactions.js';
 
 export interface InboxOptions<Tx> {
   readonly database: Queryable;
@@ -12,10 +13,8 @@ export interface InboxOptions<Tx> {
   /** The id of this instance in eventing.instances. */
   readonly instanceId: () => string;
   /** Present if the consumer tracks its jobs. Returns a last step for the transaction of a handler, or undefined if the attempt needs none. */
-  readonly lastStepOf: ((attempt: Attempt, events: readonly CloudEvent[]) => LastStep<Tx> | undefined) | undefined;
+  readonly lastStepOf: ((attempt: Attempt, events: readonly CloudEvent[], role: string) => LastStep | undefined) | undefined;
 }
-
-type LastStep<Tx> = (transaction: HandlerTransaction<Tx>) => Promise<unknown>;
 
 type Key = Pick<CloudEvent, 'source' | 'id'>;
 /** The key is missing if the statement had only one record. */

@@ -3,7 +3,6 @@ import { type CloudEvent, timerSource } from '../core/event.js';
 import type { Attempt } from '../engine/attempt.js';
 import { HandlerInbox } from './handler-inbox.js';
 import { type Added, explainLock, firstWithKeys, type InboxOptions, insertRecords, recordOf } from './inbox-records.js';
-import { withRole } from './roles.js';
 import type { HandlerTransaction } from './transactions.js';
 
 /** Records handled events in the transaction of their handlers, with the service's own client. A failure of these statements is an outage. */
@@ -32,8 +31,8 @@ export class TransactionInbox<Tx> {
       if (!added[0]) return undefined;
       const fresh = added.length === events.length ? events : firstWithKeys(events, added);
       await work(fresh, steps);
-      const step = lastStepOf?.(attempt, fresh);
-      if (step) await withRole(steps, added[0].role, step);
+      const step = lastStepOf?.(attempt, fresh, added[0].role);
+      if (step) await steps.finishWith(step);
       return undefined;
     });
   }

@@ -1,3 +1,4 @@
+import type { Statement } from '../core/database-client.js';
 import type { HandlerTransaction } from './transactions.js';
 
 /**
@@ -13,6 +14,14 @@ export const withRole = async <Tx>(
   await step(transaction);
   if (ofHandler !== role) await switchRole(transaction, ofHandler);
 };
+
+/** Like the first half of `withRole`, but nobody has to read an answer. The step itself returns to the role in `eventing.handler_role`. */
+export const leaveHandlerRole = (role: string): Statement => ({
+  name: 'leave-handler-role',
+  text: `select 1 as never where case when current_setting('role') <> $1::text
+           then concat(set_config('eventing.handler_role', current_setting('role'), true), set_config('role', $1::text, true)) is null end`,
+  values: [role],
+});
 
 /** Switches to a role until the transaction ends. Resolves with the previous role. */
 const switchRole = async <Tx>(transaction: HandlerTransaction<Tx>, role: string): Promise<string> => {

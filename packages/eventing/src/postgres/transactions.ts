@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { withDeadline } from '../core/background.js';
+import { type CombinedCommits, type CommitPlan, findCombinedCommits, type LastStep } from '../core/combined-commits.js';
 import {
   asOutage,
   codesOf,
@@ -30,6 +31,8 @@ export interface HandlerTransaction<Tx> {
   query<Row extends object>(statement: Statement): Promise<Row[]>;
   /** Runs the handler. Its `tx` ends when it has returned, thrown or been abandoned. */
   call<Result>(handler: (tx: Tx) => Result | PromiseLike<Result>): Promise<Result>;
+  /** Runs the last step after the handler, or leaves it to be sent with COMMIT. */
+  finishWith(step: LastStep): Promise<void>;
 }
 
 /** It must begin by calling `steps.query`. */
@@ -272,6 +275,8 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
   isGivenUp = false;
   /** Resolves when the client has committed or rolled back. */
   ended: Promise<void> = Promise.resolve();
+  private readonly commits: CombinedCommits<Tx> | undefined;
+  private readonly plan: CommitPlan = {};
   private isOpen = false;
   private probing: Promise<unknown> | undefined;
   private loan: Loan<Tx> | undefined;
@@ -285,7 +290,9 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
     private tag: string,
     private readonly attempt: Attempt,
     private readonly onError: (error: unknown, attempt: Attempt) => void,
-  ) {}
+  ) {
+    this.commits = findCombinedCommits(client);
+  }
 
   run<Result>(work: Work<Tx, Result>): Promise<Result> {
     return new Promise((resolve, reject) => {
@@ -294,23 +301,19 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
         this.reject = undefined;
         clearTimeout(this.deadline);
       };
-      // An adapter for an earlier release may pass its arguments on to a client.
-      const options = this.client.lend && startsWithQueryIn;
       this.reject = reject;
       this.phase = 'begin';
-      this.ended = this.client
-        .transaction((tx) => this.within(tx, work), options)
-        .then(
-          (result) => {
-            end();
-            resolve(result);
-          },
-          (error: unknown) => {
-            end();
-            // oxlint-disable-next-line typescript/prefer-promise-reject-errors -- a handler can throw anything
-            reject(error);
-          },
-        );
+      this.ended = this.transact((tx) => this.within(tx, work)).then(
+        (result) => {
+          end();
+          resolve(result);
+        },
+        (error: unknown) => {
+          end();
+          // oxlint-disable-next-line typescript/prefer-promise-reject-errors -- a handler can throw anything
+          reject(error);
+        },
+      );
       this.attempt.onAbandon((reason) => void this.giveUp(reason));
       this.deadline = setTimeout(() => {
         void (this.phase === 'handler' ? this.checkOnServer() : this.giveUp((this.silence = noAnswer())));
@@ -364,6 +367,18 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
     });
   }
 
+  async finishWith(step: LastStep): Promise<void> {
+    if (this.commits?.canCombine(this.tx)) {
+      this.plan.lastStep = step;
+      return;
+    }
+    try {
+      for (const statement of step.statements) await this.query(statement);
+    } catch (error) {
+      throw step.explain(error);
+    }
+  }
+
   /** Sends a statement on the handler's connection, between the handler's own statements. */
   showLife(): void {
     if (this.phase !== 'handler' || !this.isOpen || this.isGivenUp) return;
@@ -381,6 +396,12 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
       // The connection may have begun another transaction with this tag.
       values: [this.xid === '0' ? this.tag : null, this.xid],
     };
+  }
+
+  private transact<Result>(work: (tx: Tx) => Promise<Result>): Promise<Result> {
+    if (this.commits) return this.commits.transaction(work, this.plan);
+    // An adapter for an earlier release may pass its arguments on to a client.
+    return this.client.transaction(work, this.client.lend && startsWithQueryIn);
   }
 
   private async within<Result>(tx: Tx, work: Work<Tx, Result>): Promise<Result> {

@@ -63,6 +63,22 @@ begin
   return 'done';
 end $$;
 
+-- The last statement of a handler's transaction. It fails if a job was cancelled, so COMMIT can be sent without waiting for its answer. Then it
+-- returns to the role that the handler had taken, which its deferred triggers may need (see roles.ts). The result is always true.
+create or replace function eventing.record_handled_jobs(of_consumer text, new_state text, jobs json) returns boolean
+language plpgsql set search_path = pg_catalog, pg_temp as $$
+declare
+  handler_role text := current_setting('eventing.handler_role', true);
+begin
+  if eventing.record_jobs(of_consumer, new_state, jobs) = 'cancelled' then
+    raise 'the job was cancelled' using errcode = 'P0C01';
+  end if;
+  if handler_role <> '' then
+    perform set_config('role', handler_role, true);
+  end if;
+  return true;
+end $$;
+
 -- Whether one of a JSON list of topic patterns matches a type, as in core/topics.ts. chr(92) is the backslash, which escapes the special
 -- characters of a word.
 create or replace function eventing.matches_patterns(patterns jsonb, type text) returns boolean

@@ -1,0 +1,36 @@
+import type { DatabaseClient, Statement } from './database-client.js';
+
+/** What an adapter offers if it can send other statements in the round trip of COMMIT. Only `fromPg` does, so this is not part of DatabaseClient. */
+export interface CombinedCommits<Tx> {
+  /** Like the adapter's `transaction` with `startsWithQueryIn`. `work` may add to `plan` if `canCombine` allows it. */
+  transaction<Result>(work: (tx: Tx) => Promise<Result>, plan: CommitPlan): Promise<Result>;
+  /** Whether the transaction is known to be intact, so that no answer has to be read before COMMIT. */
+  canCombine(tx: Tx): boolean;
+}
+
+/** What a transaction shares its round trips with. */
+export interface CommitPlan {
+  lastStep?: LastStep;
+}
+
+/** The library's statements after a handler. They return no rows, and fail if the transaction must not commit. */
+export interface LastStep {
+  readonly statements: readonly Statement[];
+  /** Turns the error of one of these statements into the error of the transaction. */
+  readonly explain: (error: unknown) => unknown;
+}
+
+type Methods = Readonly<Record<keyof Pick<DatabaseClient, 'transaction' | 'queryIn'>, object>>;
+
+/** By the adapter's method `transaction`, because a service may copy the adapter. */
+const offers = new WeakMap<object, { readonly queryIn: object; readonly commits: CombinedCommits<unknown> }>();
+
+export const offerCombinedCommits = <Tx>({ transaction, queryIn }: Methods, commits: CombinedCommits<Tx>): void => {
+  offers.set(transaction, { queryIn, commits });
+};
+
+/** Undefined if a service has replaced one of these methods, because its own method must then see every transaction or statement. */
+export const findCombinedCommits = <Tx>({ transaction, queryIn }: Methods): CombinedCommits<Tx> | undefined => {
+  const offer = offers.get(transaction);
+  return offer?.queryIn === queryIn ? (offer.commits as CombinedCommits<Tx>) : undefined;
+};
