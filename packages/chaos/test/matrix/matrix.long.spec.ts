@@ -4,7 +4,8 @@ import { expect } from 'chai';
 import { type QuickPostgres, startQuickPostgres } from '../support/postgres.js';
 import type { Moment } from './breakpoints.js';
 import { type Cell, cells, nameOf } from './cells.js';
-import { type Store, stores } from './stores.js';
+import { describeChainedCommits } from './chained-commits.js';
+import { type MatrixServers, type Store, stores } from './stores.js';
 import { type MatrixSystem, startMatrixSystem } from './system.js';
 
 const amount = 207;
@@ -12,6 +13,15 @@ const breakpointTimeoutMs = 120_000;
 
 let database: QuickPostgres | undefined;
 let broker: PrivateRabbitmq | undefined;
+
+const startServers = async (test: Mocha.Context): Promise<MatrixServers> => {
+  skipWithoutRabbitmq(test);
+  database ??= await startQuickPostgres();
+  broker ??= await startRabbitmq();
+  // The stores use the same names for databases, but not for queues.
+  await database.empty();
+  return { database, broker };
+};
 
 const matrixOf = (store: Store): void => {
   let system: MatrixSystem;
@@ -21,12 +31,7 @@ const matrixOf = (store: Store): void => {
   const failed: string[] = [];
 
   before(async function () {
-    skipWithoutRabbitmq(this);
-    database ??= await startQuickPostgres();
-    broker ??= await startRabbitmq();
-    // The stores use the same names for databases, but not for queues.
-    await database.empty();
-    system = await startMatrixSystem(store, { database, broker });
+    system = await startMatrixSystem(store, await startServers(this));
     ({ stop } = system);
   });
   beforeEach(() => system.standalone.start());
@@ -109,4 +114,5 @@ describe('The crash matrix', () => {
   after(() => Promise.all([database?.stop(), broker?.kill()]));
 
   for (const store of stores) describe(`of ${store.name}`, () => matrixOf(store));
+  describe('of chained commits', () => describeChainedCommits(startServers));
 });

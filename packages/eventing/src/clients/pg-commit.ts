@@ -1,8 +1,8 @@
-import type { PoolClient } from 'pg';
+import type { Pool, PoolClient } from 'pg';
 import type { CommitPlan, LastStep } from '../core/combined-commits.js';
 import type { Statement } from '../core/database-client.js';
 import { rolledBack } from './failures.js';
-import { PgPlans, sendAll } from './pg-plans.js';
+import { beginStatement, PgPlans, sendAll } from './pg-plans.js';
 import { PgSession } from './pg-session.js';
 
 const commitStatement: Statement = { text: 'commit' };
@@ -14,12 +14,37 @@ export const canCombine = (client: PoolClient): boolean => {
   return isIntact && PgPlans.of(client)?.isDirect !== undefined;
 };
 
-/** Commits the session's transaction, after its last step. */
-export const commit = async (session: PgSession, { lastStep }: CommitPlan): Promise<void> => {
-  if (lastStep) {
-    await commitWith(session, lastStep, []);
-    return;
+/** PostgreSQL reports statistics only while a connection is idle, and the pool retires only connections that return to it. */
+const maxChained = 32;
+
+/** A connection may skip the pool only if nobody waits for it, and no pooler or hook expects to see it between two transactions. */
+export const canKeepConnection = (pool: Pool, client: PoolClient): boolean => {
+  if (PgPlans.of(client)?.isDirect !== true || (PgSession.of(client)?.chained ?? Infinity) >= maxChained) return false;
+  if (!hasOriginalConnect(pool) || pool.waitingCount > 0 || pool.ending) return false;
+  return pool.listenerCount('acquire') + pool.listenerCount('release') === 0 && !Number.isFinite(pool.options.maxUses);
+};
+
+/** A service may wrap or override `connect`, for example to reset each connection. The class of `pg` is the one that has `waitingCount`. */
+const hasOriginalConnect = (pool: Pool): boolean => {
+  let prototype = Reflect.getPrototypeOf(pool);
+  while (prototype && !Object.hasOwn(prototype, 'waitingCount')) prototype = Reflect.getPrototypeOf(prototype);
+  return prototype !== null && '_acquireClient' in prototype && Reflect.get(prototype, 'connect') === pool.connect;
+};
+
+/** Commits the session's transaction. If it resolves with rows, the next transaction is open, and they are the answer to its statement. */
+export const commit = async (session: PgSession, { lastStep, next }: CommitPlan<PoolClient>): Promise<never[] | undefined> => {
+  if (next) {
+    // COMMIT AND CHAIN would pass on a handler's SET TRANSACTION.
+    const rows = await commitWith(session, lastStep, [beginStatement, next.statement]);
+    if (!rows) await session.rollBack();
+    return rows;
   }
+  if (lastStep) await commitWith(session, lastStep, []);
+  else await commitAlone(session);
+  return undefined;
+};
+
+const commitAlone = async (session: PgSession): Promise<void> => {
   const { command } = await session.client.query('commit');
   if (command === 'ROLLBACK') throw rolledBack();
   session.checkNotRolledBack();

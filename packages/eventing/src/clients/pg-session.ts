@@ -18,6 +18,8 @@ export class PgSession {
   hasRollback = false;
   /** The next statement of eventing is to be sent with BEGIN. */
   isBeginDue = false;
+  /** How many transactions have begun with the COMMIT of another since the connection left its pool. */
+  chained = 0;
   private isLent = false;
   private isSpoiled = false;
   private hasCommitted = false;
@@ -42,11 +44,12 @@ export class PgSession {
     });
   }
 
-  /** Call this with a connection that was just taken from its pool. */
-  static take(client: object): PgSession {
+  /** Call this with a connection that was just taken from its pool, or from the transaction before. */
+  static take(client: object, isChained = false): PgSession {
     let session = sessions.get(client);
     if (!session) sessions.set(client, (session = new PgSession(client as Client)));
     session.isLent = session.isBeginDue = false;
+    session.chained = isChained ? session.chained + 1 : 0;
     return session;
   }
 

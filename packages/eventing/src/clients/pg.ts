@@ -2,7 +2,7 @@ import type { Client, Pool, PoolClient } from 'pg';
 import { type CommitPlan, offerCombinedCommits } from '../core/combined-commits.js';
 import { type DatabaseClient, longestStatementMs, type Statement, TransactionRequiredError } from '../core/database-client.js';
 import { ignore, throwUnconnected } from './failures.js';
-import { canCombine, commit } from './pg-commit.js';
+import { canCombine, canKeepConnection, commit } from './pg-commit.js';
 import { connectionOf } from './pg-connection.js';
 import { PgLoan } from './pg-loan.js';
 import { beginStatement, PgPlans, planForLargeTables, planKeyOf } from './pg-plans.js';
@@ -40,6 +40,7 @@ export const fromPg = (pool: Pool): DatabaseClient<PoolClient> => {
   offerCombinedCommits<PoolClient>(adapter, {
     transaction: (work, plan) => transact(pool, work, { defersBegin: true, plan }),
     canCombine,
+    canKeepConnection: (client) => canKeepConnection(pool, client),
   });
   return adapter;
 };
@@ -47,22 +48,28 @@ export const fromPg = (pool: Pool): DatabaseClient<PoolClient> => {
 const transact = async <Result>(
   pool: Pool,
   work: (tx: PoolClient) => Promise<Result>,
-  { defersBegin, plan }: { readonly defersBegin: boolean; readonly plan: CommitPlan },
+  { defersBegin, plan }: { readonly defersBegin: boolean; readonly plan: CommitPlan<PoolClient> },
 ): Promise<Result> => {
-  const client = await pool.connect().catch(throwUnconnected);
-  const session = PgSession.take(client);
+  const client = plan.opened?.tx ?? (await pool.connect().catch(throwUnconnected));
+  const session = PgSession.take(client, plan.opened !== undefined);
+  const release = (): void => {
+    client.release(!session.isUsable);
+    if (!session.isUsable) plan.next?.onLost();
+  };
+  let nextRows: never[] | undefined;
   try {
-    if (defersBegin) session.isBeginDue = true;
-    else await begin(session);
+    if (!defersBegin) await begin(session);
+    else if (!plan.opened) session.isBeginDue = true;
     const result = await work(client);
     if (session.lost) throw session.lost;
-    await commit(session, plan);
+    nextRows = await commit(session, plan);
     return result;
   } catch (error) {
     await session.recover(error);
     throw error;
   } finally {
-    client.release(!session.isUsable);
+    if (nextRows) plan.next?.onOpened({ tx: client, rows: nextRows, discard: () => session.rollBack().then(release) });
+    else release();
   }
 };
 
@@ -132,13 +139,14 @@ const endOf = (client: Partial<PoolClient & Pick<Client, 'connection'>> | undefi
   const end =
     ends.get(connection) ??
     new Promise<void>((resolve) => {
-      const check = ({ status }: { readonly status: string }): void => {
-        if (status !== 'I') return;
-        connection.off('readyForQuery', check);
+      // A connection is not idle after a COMMIT that was sent with the next BEGIN.
+      const check = ({ status, text }: { readonly status?: string; readonly text?: string }): void => {
+        if (status !== 'I' && text !== 'COMMIT') return;
+        connection.off('readyForQuery', check).off('commandComplete', check);
         ends.delete(connection);
         resolve();
       };
-      connection.on('readyForQuery', check);
+      connection.on('readyForQuery', check).on('commandComplete', check);
     });
   ends.set(connection, end);
   return end;

@@ -4,6 +4,7 @@ import type { CloudEvent } from '../core/event.js';
 import { type RunningSpan, startHandlingSpan } from '../core/tracing.js';
 import { type Deadline, isLate } from './deadline.js';
 import type { Permit } from './rate-limiter.js';
+import type { ReserveNext } from './tasks.js';
 import type { Watchdog } from './watchdog.js';
 
 /** A handler has run for longer than `timeoutMs`. */
@@ -41,6 +42,7 @@ export class Attempt {
   onStart: (() => void) | undefined;
   /** Present while the attempt waits for a free transaction. It ends that wait. */
   stopWaiting: (() => void) | undefined;
+  reserveNext: ReserveNext | undefined;
   /** What a handler of a single event is told about the earlier attempts. */
   progress = { isLastAttempt: false, postponements: 0 };
   /** What the last handler returned. */

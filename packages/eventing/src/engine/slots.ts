@@ -1,3 +1,4 @@
+import type { CloudEvent } from '../core/event.js';
 import { groupOf } from '../core/extensions.js';
 import { type Processor, release } from '../core/ports.js';
 import { ByteBudget, smallBytes } from './byte-budget.js';
@@ -32,6 +33,8 @@ interface Waiting {
   readonly group: string | undefined;
   /** Since when the message has been waiting only for a slot, on the clock of `performance.now()`. */
   readyAt?: number;
+  /** A message is reserved only once, because the slot that had reserved it may still lock its inbox record. */
+  wasReserved?: true;
 }
 
 /** The messages of a slot. */
@@ -55,6 +58,8 @@ const waitingBytes = new ByteBudget(2 * bytesPerSlot);
 const runningBytes = new ByteBudget(0);
 /** After saturation, a free slot waits this long, so that both timers and events have arrived before it chooses between them. */
 const refillMs = 100;
+/** A commit can be slow or fail. After this time, any slot may take the message that was reserved to follow it. */
+const reservationMs = 250;
 
 /**
  * Assigns the messages of a consumer to its slots.
@@ -73,6 +78,8 @@ export class Slots implements Load {
   private readonly bytes = { waiting: waitingBytes.share(), running: runningBytes.share() };
   private waiting = 0;
   private readonly occupied = new Set<Taken>();
+  /** Subjects that have left `ready` for a slot that is about to become free. See postgres/chain.ts. */
+  private readonly reserved = new Map<Taken, { readonly subject: string; readonly expiry: NodeJS.Timeout }>();
   /** Whether a call of `fill` is scheduled, in which case slots must stay free until then. */
   private isFillPending = false;
   private lacksMemory = false;
@@ -106,7 +113,7 @@ export class Slots implements Load {
   }
 
   get following(): number {
-    return Math.max(0, this.waiting - this.ready.timers.length - this.ready.events.length);
+    return Math.max(0, this.waiting - this.ready.timers.length - this.ready.events.length - this.reserved.size);
   }
 
   get bytesOfOthers(): number {
@@ -208,7 +215,7 @@ export class Slots implements Load {
   };
 
   private fill(): void {
-    const { scheduler, timerPriority } = this.options;
+    const { scheduler, timerPriority, batchSize } = this.options;
     const { timers, events } = this.ready;
     while (this.hasFreeSlot && timers.length + events.length > 0) {
       const ready = timers.length > 0 && (events.length === 0 || timerPriority.favoursTimers) ? timers : events;
@@ -217,6 +224,8 @@ export class Slots implements Load {
       const taken = this.take(ready);
       this.occupied.add(taken);
       this.bytes.running.add(taken.bytes);
+      const [first] = taken.tasks;
+      if (first && batchSize === 1) first.reserveNext = (test) => this.reserveNext(taken, first, test);
       scheduler.run(taken.tasks).then(
         () => this.free(taken),
         (error: unknown) => this.fail(taken, error),
@@ -258,10 +267,38 @@ export class Slots implements Load {
     }
   }
 
+  private reserveNext(taken: Taken, present: DecodedTask, test: (task: DecodedTask) => boolean): CloudEvent | undefined {
+    const { timers, events } = this.ready;
+    const [subject] = events;
+    if (subject === undefined || timers.length > 0 || this.isSaturated || this.reserved.has(taken)) return undefined;
+    const next = this.subjects.get(subject)?.[0];
+    if (!next?.decoded || next.wasReserved || next.task.work !== present.task.work) return undefined;
+    if (!test(present) || !test(next.decoded)) return undefined;
+
+    events.shift();
+    next.wasReserved = true;
+    const expiry = setTimeout(() => {
+      this.endReservation(taken);
+      this.fill();
+    }, reservationMs);
+    this.reserved.set(taken, { subject, expiry });
+    return next.decoded.event;
+  }
+
+  /** Puts the subject first in line again. */
+  private endReservation(taken: Taken): void {
+    const reservation = this.reserved.get(taken);
+    if (!reservation) return;
+    clearTimeout(reservation.expiry);
+    this.reserved.delete(taken);
+    this.ready.events.unshift(reservation.subject);
+  }
+
   private free(taken: Taken): void {
     const { tasks, subjects, takenAt, bytes } = taken;
     const { prefetch, onSaturation, onFinished } = this.options;
     this.occupied.delete(taken);
+    this.endReservation(taken);
     onFinished?.(tasks.length, performance.now() - takenAt);
     for (const { task, event } of tasks)
       // Later messages of the subject must not overtake one that has waited for too long.

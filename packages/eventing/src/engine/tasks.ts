@@ -41,4 +41,9 @@ export interface DecodedTask {
   /** Set when the message was running during a crash, and now runs in isolation. */
   isSuspect?: true;
   wasAttempted?: true;
+  /** Present if the event has a slot to itself. */
+  reserveNext?: ReserveNext;
 }
+
+/** Keeps the event that is first in line for the caller's slot, if both that event and the slot's present one pass the test. */
+export type ReserveNext = (test: (task: DecodedTask) => boolean) => CloudEvent | undefined;

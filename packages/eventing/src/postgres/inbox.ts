@@ -1,8 +1,16 @@
-import { type Queryable, readCommitted } from '../core/database-client.js';
+import { type Queryable, readCommitted, type Statement } from '../core/database-client.js';
 import { type CloudEvent, timerSource } from '../core/event.js';
 import type { Attempt } from '../engine/attempt.js';
 import { HandlerInbox } from './handler-inbox.js';
-import { type Added, explainLock, firstWithKeys, type InboxOptions, insertRecords, recordOf } from './inbox-records.js';
+import {
+  type Added,
+  explainLock,
+  firstWithKeys,
+  type InboxOptions,
+  type InboxRecord,
+  insertRecords,
+  recordOf,
+} from './inbox-records.js';
 import type { HandlerTransaction } from './transactions.js';
 
 /** Records handled events in the transaction of their handlers, with the service's own client. A failure of these statements is an outage. */
@@ -22,19 +30,23 @@ export class TransactionInbox<Tx> {
   ): Promise<undefined> {
     const { events, numberOf } = attempt;
     const { transactions, lastStepOf } = this.options;
-    return transactions.run(attempt, async (steps) => {
+    const skipsCancelled = lastStepOf !== undefined;
+    const insert = (records: readonly InboxRecord[]): Statement => insertRecords(this.options, records, attempt, skipsCancelled);
+    const own = insert(events.map((event) => recordOf(event, numberOf(event))));
+    const isTimer = events[0]?.source === timerSource;
+    const handle = async (steps: HandlerTransaction<Tx>): Promise<undefined> => {
       // Timers need READ COMMITTED, because renewing the claim changes the timer's row while its handler runs.
-      if (events[0]?.source === timerSource) await steps.query(readCommitted);
-      const records = events.map((event) => recordOf(event, numberOf(event)));
-      const skipsCancelled = lastStepOf !== undefined;
-      const added = await steps.query<Added>(insertRecords(this.options, records, attempt, skipsCancelled)).catch(explainLock);
+      if (isTimer) await steps.query(readCommitted);
+      const added = await steps.query<Added>(own).catch(explainLock);
       if (!added[0]) return undefined;
       const fresh = added.length === events.length ? events : firstWithKeys(events, added);
       await work(fresh, steps);
       const step = lastStepOf?.(attempt, fresh, added[0].role);
       if (step) await steps.finishWith(step);
       return undefined;
-    });
+    };
+    if (isTimer) return transactions.run(attempt, handle);
+    return transactions.run(attempt, handle, { own, buildFor: (event) => insert([recordOf(event, 1)]) });
   }
 }
 

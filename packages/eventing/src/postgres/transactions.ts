@@ -1,6 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import { withDeadline } from '../core/background.js';
-import { type CombinedCommits, type CommitPlan, findCombinedCommits, type LastStep } from '../core/combined-commits.js';
+import {
+  type CombinedCommits,
+  type CommitPlan,
+  findCombinedCommits,
+  type LastStep,
+  type NextTransaction,
+} from '../core/combined-commits.js';
 import {
   asOutage,
   codesOf,
@@ -22,6 +28,7 @@ import {
 } from '../core/database-client.js';
 import { isError } from '../core/realms.js';
 import type { Attempt } from '../engine/attempt.js';
+import { chooseNextEvent, type FirstStatements, Handover } from './chain.js';
 
 /** The steps of a transaction in which a handler runs. */
 export interface HandlerTransaction<Tx> {
@@ -57,8 +64,9 @@ export class Transactions<Tx> {
   private readonly free: string[];
   private readonly open = new Set<WatchedTransaction<Tx>>();
   private readonly waiting: ((tag: string) => void)[] = [];
-  /** Transactions that were abandoned while the database could not be reached. The server may still hold their locks. */
+  /** Statements that end transactions which were abandoned or lost, and could not be ended at once. The server may still hold their locks. */
   private readonly unended: Statement[] = [];
+  private readonly handover = new Handover<Tx>();
 
   constructor(
     private readonly client: DatabaseClient<Tx>,
@@ -70,14 +78,21 @@ export class Transactions<Tx> {
     this.free = Array.from({ length: limit }, newTag);
   }
 
-  /** Rejects with DatabaseUnavailable unless the failure is the handler's own, or the attempt was abandoned. */
-  async run<Result>(attempt: Attempt, work: Work<Tx, Result>): Promise<Result> {
+  /**
+   * Rejects with DatabaseUnavailable unless the failure is the handler's own, or the attempt was abandoned. With `first`, the transaction may be
+   * chained to those before and after it, see chain.ts.
+   */
+  async run<Result>(attempt: Attempt, work: Work<Tx, Result>, first?: FirstStatements): Promise<Result> {
     const tag = this.free.pop() ?? (await this.waitForTag(attempt));
     const transaction = new WatchedTransaction(this.client, this.database, tag, attempt, this.onError);
     this.open.add(transaction);
     try {
       attempt.check();
       if (this.unended.length > 0) await this.endUnended();
+      if (first) {
+        transaction.plan.opened = this.handover.take(first.own);
+        transaction.planNext = (nextTag) => this.planNext(transaction, attempt, first, nextTag);
+      }
       const result = await transaction.run(work);
       if (transaction.isInDoubt) await this.expectCommitted(transaction);
       return result;
@@ -87,11 +102,27 @@ export class Transactions<Tx> {
       return transaction.result as Result;
     } finally {
       this.open.delete(transaction);
-      const next = transaction.isGivenUp ? newTag() : tag;
+      const next = transaction.isGivenUp || transaction.isTagRetired ? newTag() : tag;
       const waiting = this.waiting.shift();
       if (waiting) waiting(next);
       else this.free.push(next);
     }
+  }
+
+  private planNext(
+    { commits, tx, xid }: WatchedTransaction<Tx>,
+    attempt: Attempt,
+    first: FirstStatements,
+    tag: string,
+  ): NextTransaction<Tx> | undefined {
+    const event = commits && chooseNextEvent({ attempt, commits, tx, isContended: this.waiting.length > 0 });
+    if (!event) return undefined;
+    const statement = first.buildFor(event);
+    return {
+      statement: addTag(tag, statement),
+      onOpened: (opened) => this.handover.offer(statement, opened),
+      onLost: () => this.endLost(xid, tag),
+    };
   }
 
   private waitForTag(attempt: Attempt): Promise<string> {
@@ -149,12 +180,14 @@ export class Transactions<Tx> {
       this.onError(silence, attempt);
       return silence;
     }
+    if (phase === 'before' && isConnectionError(error)) this.endLost(transaction.xid, transaction.retireTag());
     if (phase === 'before') return asOutage(error);
     if (!transaction.hasHandler && !isOfHook(error)) return asOutage(error);
     const cause = failure ? failure.error : error;
     // A client with a timeout for statements gives up on a connection that still works for the handler.
     const isSlowStatement = wasBusy && /timeout/i.test(messageOf(loss));
     const isLost = phase === 'commit' ? isLostAtCommit(cause) : loss !== undefined && !silence && !isSlowStatement;
+    if (isLost && phase === 'commit' && !transaction.plan.next) this.endLost(transaction.xid, null);
     const own = isLost ? await this.findLimit(handlerMs, loss ?? cause) : cause;
     if (isLost && !own) return new ConnectionLost(handlerMs, sqlStateOf(cause) ? cause : (loss ?? cause));
     attempt.hasFailedByItself = true;
@@ -193,14 +226,41 @@ export class Transactions<Tx> {
     }
   }
 
+  /**
+   * The server may not know that a connection is gone, and would keep an inbox record locked. The tag finds a transaction whose id has not arrived.
+   * A commit is never interrupted, so `ended` is null while the server is still at work.
+   */
+  private endLost(xid: string, tag: string | null): void {
+    if (this.unended.length >= this.limit) return;
+    this.unended.push({
+      text: `select case when not (${isRunning}) then pg_terminate_backend(pid) end as ended from pg_catalog.pg_stat_activity
+             where state <> 'idle' and pid <> pg_backend_pid()
+               and (strpos(query, $1::text) > 0 or backend_xid::text::bigint = $2::text::bigint % 4294967296)`,
+      values: [tag, xid],
+    });
+    void this.endUnended();
+  }
+
+  /** Never rejects. What it cannot end now is tried again before the next transaction. */
   private async endUnended(): Promise<void> {
-    for (const statement of this.unended.splice(0))
-      await this.database.query(statement).catch(() => this.unended.push(statement));
+    for (const statement of this.unended.splice(0)) {
+      const rows = await this.database.query<{ ended: boolean | null }>(statement).catch(() => undefined);
+      if (!rows || rows.some(({ ended }) => ended === null)) this.unended.push(statement);
+    }
   }
 }
 
 /** A comment by which `pg_stat_activity` shows the connection of a statement. */
 const newTag = (): string => `/* eventing ${randomUUID()} */`;
+
+const addTag = (tag: string, { name, text, values = [] }: Statement): Statement => ({
+  planKey: name && `marked-${name}`,
+  text: `${tag} ${text}`,
+  values,
+});
+
+/** SQL: a row of `pg_stat_activity` runs a statement, and does not wait for its client. */
+const isRunning = `state = 'active' and wait_event_type is distinct from 'Client'`;
 
 /**
  * A tag for each `tx` that is not in a transaction now. With `pg`, a `tx` is a connection, which can keep the plan of a tagged statement only
@@ -273,10 +333,13 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
   loss: unknown;
   silence: Error | undefined;
   isGivenUp = false;
+  isTagRetired = false;
   /** Resolves when the client has committed or rolled back. */
   ended: Promise<void> = Promise.resolve();
-  private readonly commits: CombinedCommits<Tx> | undefined;
-  private readonly plan: CommitPlan = {};
+  readonly commits: CombinedCommits<Tx> | undefined;
+  readonly plan: CommitPlan<Tx> = {};
+  /** Called just before COMMIT, with the tag of the connection's next transaction. */
+  planNext: ((tag: string) => NextTransaction<Tx> | undefined) | undefined;
   private isOpen = false;
   private probing: Promise<unknown> | undefined;
   private loan: Loan<Tx> | undefined;
@@ -322,11 +385,7 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
   }
 
   async query<Row extends object>(statement: Statement): Promise<Row[]> {
-    const { name, text, values = [] } = statement;
-    // Until its id is known, the transaction can only be found by its tag.
-    const sent =
-      this.xid === '0' ? { planKey: name && `marked-${name}`, text: `${this.tag} ${text}`, values } : { ...statement, values };
-    const rows = await this.client.queryIn<Row & { xid?: string }>(this.tx, sent);
+    const rows = await this.send<Row & { xid?: string }>(statement);
     if (this.isGivenUp) throw noAnswer();
     this.xid = rows[0]?.xid ?? this.xid;
     return rows;
@@ -385,9 +444,14 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
     this.probing ??= this.findLoss().then(() => (this.probing = undefined));
   }
 
+  /** Returns the tag, which no later transaction may have, so that a search for it finds only this one. */
+  retireTag(): string {
+    this.isTagRetired = true;
+    return this.tag;
+  }
+
   /** PostgreSQL keeps the locks of a silent connection. A commit is never interrupted. */
   onServer(action: 'cancel' | 'terminate'): Statement {
-    const isRunning = `state = 'active' and wait_event_type is distinct from 'Client'`;
     return {
       text: `select pg_${action}_backend(pid) as ended from pg_catalog.pg_stat_activity
              where state <> 'idle' and pid <> pg_backend_pid()
@@ -396,6 +460,18 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
       // The connection may have begun another transaction with this tag.
       values: [this.xid === '0' ? this.tag : null, this.xid],
     };
+  }
+
+  private send<Row extends object>(statement: Statement): Row[] | Promise<Row[]> {
+    const { opened } = this.plan;
+    // The first statement of a chained transaction was answered already.
+    if (opened) {
+      this.plan.opened = undefined;
+      return opened.rows;
+    }
+    // Until its id is known, the transaction can only be found by its tag.
+    const sent = this.xid === '0' ? addTag(this.tag, statement) : { ...statement, values: statement.values ?? [] };
+    return this.client.queryIn<Row>(this.tx, sent);
   }
 
   private transact<Result>(work: (tx: Tx) => Promise<Result>): Promise<Result> {
@@ -417,6 +493,8 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
       if (this.xid !== '0') ownTags.set(key, ownTag ?? newTag());
       // A handler that was abandoned may still be running a statement, which must be cancelled.
       if (this.phase !== 'handler') this.phase = 'commit';
+      const nextTag = ownTags.get(key);
+      if (nextTag && this.phase === 'commit' && !this.isInDoubt) this.plan.next = this.planNext?.(nextTag);
       this.result = result;
       return result;
     } catch (error) {

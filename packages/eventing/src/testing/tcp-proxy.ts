@@ -38,6 +38,11 @@ export class TcpProxy {
     for (const socket of this.hanging) socket.resetAndDestroy();
   }
 
+  /** Resets only the clients' ends of the current connections, as a firewall can. The server keeps its ends open, and receives nothing more. */
+  cutClients(): void {
+    for (const link of this.links) link.cutClient();
+  }
+
   /** Drops everything that the server sends on the current connections. */
   mute(): void {
     for (const link of this.links) link.mute();
@@ -109,7 +114,7 @@ const everything = (bytes: Buffer): Passed => [bytes];
 
 /** One client's connection to the server behind the proxy. */
 class TcpLink {
-  private readonly sockets: readonly Socket[];
+  private readonly sockets: readonly [client: Socket, server: Socket];
   private muted = false;
   private frozen = false;
 
@@ -124,6 +129,13 @@ class TcpLink {
 
   cut(): void {
     this.sockets.forEach(reset);
+  }
+
+  cutClient(): void {
+    const [client, server] = this.sockets;
+    this.frozen = true;
+    reset(client);
+    server.unref().once('end', () => server.destroy());
   }
 
   mute(): void {

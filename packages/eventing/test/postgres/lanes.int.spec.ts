@@ -39,6 +39,42 @@ const claim = async ({ pool }: Services, fields: object): Promise<number> => {
 
 describe('The claim of lanes', () => {
   it(
+    'gives every group the same number of turns, whether its lane needs a decision or not',
+    withServices(async (services) => {
+      const { pool } = services;
+      const groups = ['a', 'b', 'c', 'd', 'e', 'f', 'g'];
+      for (let round = 0; round < 5; round += 1) await addJobs(services, groups, 0);
+      // The jobs of b are larger than their share of a claim, and those of e keep running.
+      await pool.query(`update eventing.jobs set body = convert_to(repeat('x', 400), 'utf8') where group_key = 'b'`);
+      for (let claims = 1; claims <= 11; claims += 1) {
+        expect(await claim(services, { max_jobs: 3, has_unique_ids: false })).to.equal(3);
+        await pool.query(`delete from eventing.jobs where claim is not null and group_key <> 'e'`);
+        const left = await Promise.all(
+          groups.map((group) => countOf(services, `jobs where claim is null and group_key = '${group}'`)),
+        );
+        expect(Math.max(...left) - Math.min(...left), `after ${claims} claims`).to.be.at.most(1);
+      }
+    }),
+  );
+
+  it(
+    'holds the limit of a group, and finds a job again that has returned to the queue',
+    withServices(async (services) => {
+      const request = { max_running: 1, has_unique_ids: false };
+      for (let round = 0; round < 3; round += 1) await addJobs(services, ['a', 'b'], 0);
+      expect(await claim(services, request)).to.equal(2);
+      await services.pool.query('delete from eventing.jobs where claim is not null');
+      expect(await claim(services, { ...request, freed_groups: ['a', 'b'] })).to.equal(2);
+      expect(await claim(services, { ...request, freed_groups: ['a', 'b'] })).to.equal(0);
+      const { rows } = await services.pool.query<{ id: string }>(
+        `update eventing.jobs set claim = null, claimed_until = null where claim is not null and group_key = 'a' returning id`,
+      );
+      expect(await claim(services, { ...request, returned_groups: ['a'] })).to.equal(1);
+      expect(await countOf(services, `jobs where claim is not null and id = '${rows[0]?.id}'`)).to.equal(1);
+    }),
+  );
+
+  it(
     'spreads its next visits over seconds when many groups wait for one subject',
     withServices(async (services) => {
       await services.open().prepare();
