@@ -4,7 +4,7 @@ import type { RateLimit } from '../engine/consumer-types.js';
 import { heldBackMs } from '../engine/isolation.js';
 import { RateLimiter } from '../engine/rate-limiter.js';
 import type { Slots } from '../engine/slots.js';
-import { type DecodedTask, longestWaitForSlotMs, type Work } from '../engine/tasks.js';
+import { type DecodedTask, maxWaitForSlotMs, type Work } from '../engine/tasks.js';
 import type { TimerPriority } from '../engine/timer-priority.js';
 import type { Watchdog } from '../engine/watchdog.js';
 import { tokensOf } from '../postgres/rates.js';
@@ -83,7 +83,7 @@ export class Backpressure {
     if ((this.pause.isPaused || this.isHeldBack) && !this.postponed.isStoring) options.watchdog.excuse();
     // Only a claim clears `isBehind`, and polling triggers none while the table is empty.
     if (this.postponed.isBehind) options.events()?.expect();
-    if (options.sharesWork) options.slots()?.shed(performance.now() - longestWaitForSlotMs);
+    if (options.sharesWork) options.slots()?.shed(performance.now() - maxWaitForSlotMs);
     const time = performance.now() - longestWaitMs[limiter ? 'limited' : options.isInMemory() ? 'inMemory' : 'otherwise'];
     const isLate = limiter?.waiting.some((tasks) => areEvents(tasks) && tasks.some(({ task }) => task.since < time)) === true;
     if (isLate || options.slots()?.hasWaitedSince(time)) this.releaseWaiting(areEvents);
@@ -97,7 +97,7 @@ export class Backpressure {
 
   private followIsolation(): void {
     const wasHeldBack = this.isHeldBack;
-    this.isHeldBack = (heldBackMs() ?? 0) > longestWaitForSlotMs;
+    this.isHeldBack = (heldBackMs() ?? 0) > maxWaitForSlotMs;
     if (this.isHeldBack === wasHeldBack) return;
     if (this.isHeldBack) this.releaseWaiting();
     this.options.onChange();

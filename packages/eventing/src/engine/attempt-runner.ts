@@ -11,7 +11,7 @@ import type { Permit, RateLimiter } from './rate-limiter.js';
 import { retryAfterIn } from './retry-after.js';
 import type { SlowHandlers } from './slow-handlers.js';
 import type { TasksInFlight } from './tasks-in-flight.js';
-import { type DecodedTask, longestWaitForSlotMs, type Task } from './tasks.js';
+import { type DecodedTask, maxWaitForSlotMs, type Task } from './tasks.js';
 import type { TimerPriority } from './timer-priority.js';
 
 export interface AttemptRunnerOptions extends AttemptOptions {
@@ -223,7 +223,7 @@ export class AttemptRunner {
 
   /** Resolves when no suspect holds back other work any more, or when the task should be released instead. */
   private async waitForSuspects(task: Task): Promise<void> {
-    const endsAt = performance.now() + longestWaitForSlotMs;
+    const endsAt = performance.now() + maxWaitForSlotMs;
     while (heldBackMs() !== undefined && !this.inFlight.isOver(task) && performance.now() < endsAt) await untilNotHeldBack(250);
   }
 }

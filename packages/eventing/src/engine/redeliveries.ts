@@ -5,7 +5,7 @@ import { isolate } from './isolation.js';
 import { Outage } from './outage.js';
 import type { Permit } from './rate-limiter.js';
 import type { TasksInFlight } from './tasks-in-flight.js';
-import { type DecodedTask, longestWaitForSlotMs, type Task } from './tasks.js';
+import { type DecodedTask, maxWaitForSlotMs, type Task } from './tasks.js';
 import { afterOutage } from './uncounted-retries.js';
 
 /** Takes messages through their attempts. `permit` is a share of the rate limit for the first attempt. */
@@ -53,7 +53,7 @@ export class Redeliveries {
     // A suspect that waits long for its turn is released like other work, so that another instance can take it.
     const waiting = new AbortController();
     const giveUp = (): void => waiting.abort();
-    const timeout = setTimeout(giveUp, longestWaitForSlotMs);
+    const timeout = setTimeout(giveUp, maxWaitForSlotMs);
     const { signal } = task.deadline;
     signal.addEventListener('abort', giveUp);
     if (signal.aborted) giveUp();

@@ -7,7 +7,7 @@ import type { Deadline } from './deadline.js';
 export const maxBatchBytes = 8 * 1024 * 1024;
 
 /** After this long without a slot, work is released so that another instance can take it. */
-export const longestWaitForSlotMs = 10_000;
+export const maxWaitForSlotMs = 10_000;
 
 /** How the messages of one origin are read and handled. */
 export interface Work {
