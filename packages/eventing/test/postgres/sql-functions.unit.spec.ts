@@ -9,7 +9,7 @@ const functionHashes: Readonly<Record<number, string>> = {
   7: 'df272c9263ef138a',
   8: 'abab8f2f7f383de4',
   9: 'abab8f2f7f383de4',
-  10: 'abab8f2f7f383de4',
+  10: '2d6b65e9f979d998',
 };
 
 describe('The database functions', () => {
