@@ -2,7 +2,7 @@ import { createHash, randomUUID } from 'node:crypto';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Webhook, WebhookVerificationError } from 'standardwebhooks';
-import { errorPage, homePage, type Order, orderPage, products, type Voucher } from './pages.js';
+import { errorPage, homePage, type Order, type Payment, orderPage, products, type Voucher } from './pages.js';
 
 const { ORDERMILL_URL = 'http://localhost:8000', STOREFRONT_URL = 'http://localhost:8104' } = process.env;
 const { STOREFRONT_KEY, WEBHOOK_SECRET } = process.env;
@@ -68,13 +68,13 @@ const checkout = async (order: Order, retries = 2): Promise<string> => {
   }
 };
 
-/** Whether the customer has paid in a way that takes days, such as a direct debit. */
-const isProcessing = async ({ id, status }: Order): Promise<boolean> => {
-  if (status !== 'created') return false;
+/** The payment of an unpaid order says whether a slow payment, such as a direct debit, is under way or failed. */
+const readPendingPayment = async ({ id, status }: Order): Promise<Payment> => {
+  if (status !== 'created') return {};
   try {
-    return 'processingSince' in (await ordermill<object>('GET', `/api/payments/${id}`));
+    return await ordermill<Payment>('GET', `/api/payments/${id}`);
   } catch (error) {
-    if (error instanceof Problem && error.status === 404) return false;
+    if (error instanceof Problem && error.status === 404) return {};
     throw error;
   }
 };
@@ -145,8 +145,8 @@ const serve = async (request: IncomingMessage, response: ServerResponse): Promis
   if (route === 'GET /') {
     const usable = (await vouchersOf(customerId, 'issued')).filter(({ locked }) => !locked);
     const unpaid = await unpaidOrders(await vouchersOf(customerId, 'redeemed'));
-    const processing = await Promise.all(unpaid.map(isProcessing));
-    const toPay = unpaid.filter((_, index) => !processing[index]);
+    const payments = await Promise.all(unpaid.map(readPendingPayment));
+    const toPay = unpaid.filter((_, index) => !payments[index]?.processingSince);
     return response.end(homePage(usable, toPay, randomUUID()));
   }
   const id = / \/orders\/([\da-f-]{36})/.exec(route)?.[1];
@@ -156,7 +156,7 @@ const serve = async (request: IncomingMessage, response: ServerResponse): Promis
   if (route === `POST /orders/${id}/pay`) return redirect(await checkout(order));
   if (route === `POST /orders/${id}/returns`) await openReturn(order, await bodyOf(request));
   else if (route === `POST /orders/${id}/cancel`) await ordermill('DELETE', `/api/orders/${id}`);
-  else return response.end(orderPage(order, await isProcessing(order)));
+  else return response.end(orderPage(order, await readPendingPayment(order)));
   return redirect(`/orders/${id}`);
 };
 

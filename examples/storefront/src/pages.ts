@@ -18,6 +18,7 @@ export type Order = Record<'id' | 'userId' | 'status' | 'fulfilment' | 'amount' 
   parcels: Parcel[];
   returns: Return[];
 };
+export type Payment = { processingSince?: string; instructionsUrl?: string; failure?: { providerReason: string | null } };
 
 const text = (value: string): string => value.replaceAll(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
 
@@ -86,19 +87,25 @@ const returnForm = ({ id, status, version, items, returns }: Order): string => {
     ${inputs.join('')}<label>Reason<input name="reason" maxlength="500"></label><button>Start a return</button></form>`;
 };
 
-export const orderPage = (order: Order, isProcessing: boolean): string => {
+export const orderPage = (order: Order, { processingSince, instructionsUrl, failure }: Payment): string => {
   const { id, status, fulfilment, amount, discount, items, parcels, returns } = order;
   const content = `<p>Order #${id.slice(-8).toUpperCase()}: ${amount} EUR${Number(discount) > 0 ? `, less a voucher of ${discount} EUR` : ''}.
     <a href="/orders/${id}">Refresh</a></p><ul>${items.map(itemRow).join('')}</ul>
     ${parcels.map((parcel) => parcelRow(parcel, order)).join('')}
     ${returns.map((each) => returnRow(each, order)).join('')}${returnForm(order)}<form method="post">
-    ${status === 'created' && !isProcessing ? `<button formaction="/orders/${id}/pay">Pay</button>` : ''}
+    ${status === 'created' && !processingSince ? `<button formaction="/orders/${id}/pay">Pay</button>` : ''}
     ${['created', 'confirmed'].includes(status) ? `<button formaction="/orders/${id}/cancel">Cancel order</button>` : ''}</form>`;
-  if (isProcessing)
+  if (instructionsUrl)
+    return page('Finish your payment', `<p><a href="${text(instructionsUrl)}">Open the payment instructions</a></p>${content}`);
+  if (processingSince)
     return page('Your payment is being processed', `<p>This can take several days. There is no need to pay again.</p>${content}`);
   const waiting = '<meta http-equiv="refresh" content="2"><p>If you have just paid, this page changes in a moment.</p>';
   const voucher =
     Number(discount) > 0 ? '<p>This order has your voucher. Pay it, or cancel it to use the voucher for another.</p>' : '';
+  if (failure) {
+    const reason = text(failure.providerReason?.replaceAll('_', ' ') ?? 'unknown');
+    return page('Your payment failed', `<p>Reason: ${reason}. Please pay another way.</p>${waiting}${voucher}${content}`);
+  }
   return status === 'created'
     ? page('Waiting for your payment', waiting + voucher + content)
     : page(`Your order is ${fulfilment === 'partial' ? 'partly sent' : status}`, content);

@@ -8,9 +8,10 @@ import type {
   VoucherResponse,
   VoucherStatus,
 } from '@ordermill/contracts';
-import { type QueryClient, queryOptions, useMutation, useQueryClient } from '@tanstack/react-query';
+import { type QueryClient, queryOptions, useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
 import { IdempotentAction, isNotFound, queryOf, request, withQuery } from './request.js';
+import { useUser } from './session.js';
 
 export interface OrderFilter {
   readonly status?: OrderStatus | undefined;
@@ -49,6 +50,14 @@ export const paymentQuery = (orderId: string) =>
         throw error;
       }),
   });
+
+/** The payment of an unpaid order. Only the payment service knows that a debit is under way or failed, so a list asks it for each such order. */
+export const usePendingPayment = ({ id, payment }: OrderResponse): PaymentResponse | undefined => {
+  const mayReadPayment = useUser().role !== 'warehouse';
+  const isUnpaid = payment?.status === 'pending';
+  const { data } = useQuery({ ...paymentQuery(id), enabled: mayReadPayment && isUnpaid, refetchInterval: 30_000 });
+  return isUnpaid && data ? data : undefined;
+};
 
 export const vouchersQuery = (status: VoucherStatus | undefined, cursor?: string) =>
   queryOf<Page<VoucherResponse>>([...vouchersKey, status, cursor], withQuery('/api/vouchers', { status, cursor }));

@@ -31,6 +31,7 @@ export const isInTimeline = (event: HistoryEntry, _index: number, history: reado
 export const eventTitle = ({ type, data = {} }: Pick<Event, 'type'> & Partial<Event>, isOnCredit = false): string => {
   const { policy } = (data['decision'] ?? {}) as { readonly policy?: unknown };
   if (type === 'payment.confirmed' && policy === 'credit-limit') return 'Approved on credit';
+  if (type === 'payment.confirmed' && data['repayment'] === true) return 'Paid again';
   const isAllWaived = policy === 'waived' || (data['waived'] !== undefined && data['waived'] === data['amount']);
   if (type === 'payment.confirmed' && (policy === 'none' || isAllWaived)) return 'Nothing to pay';
   if (type === 'payment.refund-failed' && data['discarded'] === true) return 'Refund discarded';

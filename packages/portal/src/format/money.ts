@@ -1,4 +1,4 @@
-import type { OrderPayment, OrderResponse, PaymentResponse, Refund } from '@ordermill/contracts';
+import type { OrderPayment, OrderResponse, PaymentAttempt, PaymentResponse, Refund } from '@ordermill/contracts';
 import { addMoney, formatMoney, type Money, multiplyMoney, parseMoney, subtractMoney } from '@ordermill/kernel';
 
 type ExactNumber = Parameters<Intl.NumberFormat['format']>[0];
@@ -83,6 +83,8 @@ interface Balance {
   readonly surplus: string;
   readonly surplusReturned: string;
   readonly chargedBack: string;
+  /** What the customer paid again after a chargeback. */
+  readonly repaid: string;
   /** The sum of the order's entries in the ledger. It is negative if more has left than came. */
   readonly net: string;
 }
@@ -90,7 +92,7 @@ interface Balance {
 /** What the ledger has for an order beside its payment and refunds. A surplus in another currency is left out. */
 export const balanceOf = (
   { charged, refunded }: Pick<Breakdown, 'charged' | 'refunded'>,
-  { currency, refunds, disputes = [] }: Pick<PaymentResponse, 'currency' | 'refunds' | 'disputes'>,
+  { currency, attempts, refunds, disputes = [] }: Pick<PaymentResponse, 'currency' | 'attempts' | 'refunds' | 'disputes'>,
 ): Balance => {
   const total = (amounts: readonly string[]): number => amounts.reduce((all, each) => all + parseMoney(each, currency).minor, 0);
   const decimal = (minor: number): string => (minor < 0 ? '-' : '') + formatMoney({ minor: Math.abs(minor), currency });
@@ -99,11 +101,13 @@ export const balanceOf = (
   const surplus = total(surplusRefunds.map(({ amount }) => amount));
   const surplusReturned = total(surplusRefunds.filter(isPaidOut).map(({ amount }) => amount));
   const chargedBack = total(disputes.flatMap((dispute) => dispute.chargedBack ?? []));
+  const repaid = total([findRepayment(attempts)?.repaid ?? '0']);
   return {
     surplus: decimal(surplus),
     surplusReturned: decimal(surplusReturned),
     chargedBack: decimal(chargedBack),
-    net: decimal(total([charged]) + surplus - total([refunded]) - surplusReturned - chargedBack),
+    repaid: decimal(repaid),
+    net: decimal(total([charged]) + repaid + surplus - total([refunded]) - surplusReturned - chargedBack),
   };
 };
 
@@ -111,13 +115,16 @@ export const balanceOf = (
 export const moneyBackOf = ({ refunded, ledger }: OrderPayment, currency: string): string =>
   ledger ? sum(ledger.refunds, ledger.chargebacks, currency) : refunded;
 
+/** The money that an admin recorded after a lost dispute, unless it was withdrawn. */
+export const findRepayment = (attempts: readonly PaymentAttempt[] = []): PaymentAttempt | undefined =>
+  attempts.find(({ repaid, status }) => repaid !== undefined && status === 'succeeded');
+
+type RefundableFacts = Pick<PaymentResponse, 'amount' | 'waived' | 'currency' | 'refunds' | 'refundable'> &
+  Partial<Pick<PaymentResponse, 'attempts'>>;
+
 /** Stopped refunds count, because the customer is still owed them. */
-export const refundableOf = ({
-  amount,
-  waived = '0',
-  currency,
-  refunds,
-}: Pick<PaymentResponse, 'amount' | 'waived' | 'currency' | 'refunds'>): string =>
-  refunds
-    .filter(({ surplus }) => !surplus)
-    .reduce((left, refund) => difference(left, refund.amount, currency), difference(amount, waived, currency));
+export const refundableOf = ({ amount, waived = '0', currency, refunds, refundable, attempts }: RefundableFacts): string => {
+  if (refundable !== undefined) return refundable;
+  const received = sum(difference(amount, waived, currency), findRepayment(attempts)?.repaid ?? '0', currency);
+  return refunds.filter(({ surplus }) => !surplus).reduce((left, refund) => difference(left, refund.amount, currency), received);
+};

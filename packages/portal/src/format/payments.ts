@@ -9,8 +9,8 @@ import type {
   Refund,
 } from '@ordermill/contracts';
 import { dateAndTime } from './dates.js';
-import { isOnCredit, isZero, refundableOf, showMoney } from './money.js';
-import { type Badge, sentence } from './words.js';
+import { findRepayment, isOnCredit, isZero, refundableOf, showMoney } from './money.js';
+import { type Badge, isUnderWay, sentence } from './words.js';
 
 /** The `failureReason` of a refund that an admin must pay, because the payment gateway never had the money. */
 export const manualRefund = 'manual_refund';
@@ -31,12 +31,21 @@ export const wouldOvercharge = ({ payment, items }: Pick<OrderResponse, 'payment
   payment?.withdrawn === true && items.some(({ cancelled = 0, returned = 0 }) => cancelled + returned > 0);
 
 /** Whether an admin can take back the money that was recorded for an order. */
-export const canWithdraw = (payment: Pick<PaymentResponse, 'status' | 'policy' | 'refunds'> | null | undefined): boolean =>
-  payment?.status === 'confirmed' && payment.policy === 'elsewhere' && payment.refunds.every(({ surplus }) => Boolean(surplus));
+export const canWithdraw = (
+  payment: Pick<PaymentResponse, 'status' | 'policy' | 'attempts' | 'refunds'> | null | undefined,
+): boolean => {
+  if (!payment) return false;
+  if (findRepayment(payment.attempts)) return !payment.refunds.some(({ ofRepayment }) => ofRepayment);
+  return payment.status === 'confirmed' && isPaidElsewhere(payment) && payment.refunds.every(({ surplus }) => Boolean(surplus));
+};
+
+export const moneyToWithdraw = (payment: PaymentResponse): string =>
+  showMoney(findRepayment(payment.attempts)?.repaid ?? refundableOf(payment), payment.currency);
 
 /** What happens if that money is withdrawn now. */
 export const withdrawalText = (order: Pick<OrderResponse, 'fulfilment'>, payment: PaymentResponse): string => {
-  const reversal = `The ledger gets a reversal of ${showMoney(refundableOf(payment), payment.currency)}, and no money moves.`;
+  const reversal = `The ledger gets a reversal of ${moneyToWithdraw(payment)}, and no money moves.`;
+  if (findRepayment(payment.attempts)) return `${reversal} The customer owes the money of the chargeback again.`;
   if (payment.attempts.some((attempt) => isCreditApproval(attempt, payment.policy)))
     return `${reversal} The invoice is open again.`;
   if (order.fulfilment === 'complete') return `${reversal} The goods have left, so a case stays open until the order is paid.`;
@@ -49,14 +58,16 @@ export const hasChargeback = (payment: Pick<PaymentResponse, 'disputes'> | undef
   payment?.disputes?.some(({ status, refundable }) => status === 'open' && !refundable) ?? false;
 
 export const paymentStatuses: Readonly<Record<PaymentStatus, Badge>> = {
-  pending: { text: 'Pending', tone: 'waiting' },
+  pending: { text: 'Unpaid', tone: 'waiting' },
   confirmed: { text: 'Paid', tone: 'good' },
   declined: { text: 'Declined', tone: 'bad' },
   refunded: { text: 'Refunded', tone: 'neutral' },
   voided: { text: 'Not charged', tone: 'neutral' },
 };
 
-const processing: Badge = { text: 'Processing', tone: 'waiting' };
+const processing: Badge = { text: 'Processing', tone: 'active' };
+const failed: Badge = { text: 'Failed', tone: 'bad' };
+const paidAgain: Badge = { text: 'Paid again', tone: 'good' };
 export const onCredit: Badge = { text: 'On credit', tone: 'waiting' };
 export const refundOpen: Badge = { text: 'Refund open', tone: 'waiting' };
 export const disputed: Badge = { text: 'Disputed', tone: 'bad' };
@@ -70,10 +81,12 @@ export const openPaymentFilters = { refund: refundOpen, dispute: disputed } as c
 export const paymentBadge = (payment: PaymentResponse): Badge => {
   const { status, disputes = [] } = payment;
   const refunds = payment.refunds.filter(({ surplus }) => !surplus);
-  if (payment.processingSince) return processing;
+  if (isUnderWay(payment)) return processing;
+  if (payment.failure && !payment.withdrawal && payment.refunds.length === 0) return failed;
   if (isOnCredit(payment)) return status === 'confirmed' ? onCredit : paymentStatuses.voided;
   if (disputes.some((dispute) => dispute.status === 'open')) return disputed;
   if (status !== 'pending' && payment.refunds.some((refund) => refund.status !== 'succeeded')) return refundOpen;
+  if (findRepayment(payment.attempts)) return isZero(refundableOf(payment)) ? paymentStatuses.refunded : paidAgain;
   if (refunds.some(({ reason }) => reason === 'dispute_lost')) return status === 'refunded' ? chargedBack : partlyChargedBack;
   // The status stays `refunded` when a lost dispute is won later, although the money is back.
   if (status === 'refunded' && !isZero(refundableOf(payment)))
@@ -94,7 +107,7 @@ export const attemptTitle = (attempt: PaymentAttempt, policy: string | null | un
   if (policy === 'waived' && status === 'succeeded') return 'Waived: the rest is too small to charge';
   if (card) return `${sentence(card.brand)} •••• ${card.lastFour}`;
   if (receipt !== undefined) return `Received directly: ${receipt}`;
-  return id === null ? 'Payment without a card' : 'On the payment page';
+  return id === null && !attempt.failure ? 'Payment without a card' : 'On the payment page';
 };
 
 const attemptStatuses: Readonly<Record<PaymentAttempt['status'], Badge>> = {
@@ -106,8 +119,22 @@ const attemptStatuses: Readonly<Record<PaymentAttempt['status'], Badge>> = {
 /** `isContested`: a dispute has taken the money, or may take it, so the charge does not read as paid. */
 export const attemptBadge = (attempt: PaymentAttempt, policy: string | null | undefined, isContested = false): Badge => {
   if (attempt.withdrawnAt) return { text: 'Withdrawn', tone: 'neutral' };
+  if (attempt.failure) return failed;
+  if (attempt.repaid) return paidAgain;
   if (attempt.id === null && isCreditApproval(attempt, policy)) return { ...onCredit, tone: 'neutral' };
   return isContested && attempt.status === 'succeeded' ? { text: 'Charged', tone: 'neutral' } : attemptStatuses[attempt.status];
+};
+
+/** Why an attempt brought no money. Null if there is nothing to explain. */
+export const attemptReason = ({ status, reason, failure, withdrawnAt }: PaymentAttempt): string | null => {
+  if (failure) return failure.providerReason;
+  return status === 'declined' && !withdrawnAt ? reason : null;
+};
+
+/** A provider's reason may be a code or a whole sentence. */
+export const failureText = ({ createdAt, providerReason }: NonNullable<PaymentResponse['failure']>): string => {
+  const when = `The payment failed on ${dateAndTime(createdAt)}`;
+  return providerReason ? `${when}: ${sentence(providerReason).replace(/[.!?]$/, '')}.` : `${when}.`;
 };
 
 /** Why a refund was made. The code `requested` would read like the status of a refund that has not been paid. */
@@ -157,14 +184,20 @@ export const waitingText = (
 ): string => {
   if (isZero(amount)) return 'There is nothing to pay.';
   if (status === 'cancelled') return 'Nothing was charged. If a payment still arrives, it is refunded.';
+  if (payment?.instructionsUrl)
+    return 'Waiting for the payment. After its instructions have been followed, it can take several days to arrive.';
   if (payment?.processingSince)
     return `The payment of ${dateAndTime(payment.processingSince)} is being processed, which can take several days. There is no need to pay again.`;
   if (!payment && paymentMode !== 'manual') return 'Waiting for the payment service.';
   if (payment?.withdrawal) return 'Waiting for the payment. An earlier payment was recorded by mistake, and has been withdrawn.';
-  const expiresAt = history.find(({ type }) => type === 'payment.requested')?.data['expiresAt'];
+  const requested = history.find(({ type }) => type === 'payment.requested');
+  const expiresAt = payment?.failure ? payment.failure.expiresAt : requested?.data['expiresAt'];
   if (typeof expiresAt !== 'string') return 'Waiting for the payment.';
   return `Waiting for the payment. The order expires if it is not paid by ${dateAndTime(expiresAt)}.`;
 };
+
+export const repaymentRefundAdvice =
+  'The payment gateway cannot return what the customer paid again, so return that part yourself, then record it as paid.';
 
 /** What happens to money and voucher if an order is cancelled now. */
 export const cancellationText = (
@@ -172,6 +205,7 @@ export const cancellationText = (
   payment: PaymentResponse | undefined,
   isAdmin: boolean,
 ): string => {
+  if (payment?.instructionsUrl) return 'If the payment still arrives, it will be refunded.';
   if (payment?.processingSince) return 'The payment cannot be stopped. It will be refunded when it arrives.';
   if (order.status === 'created')
     return order.paymentMode === 'manual' ? 'Nothing will be charged.' : 'Any payment will be refunded.';
@@ -180,6 +214,7 @@ export const cancellationText = (
     if (isOnCredit(payment) || payment?.withdrawal) return 'It is not paid yet, so nothing is refunded.';
     if (isZero(left)) return 'There is no further money to refund.';
     const what = payment ? showMoney(left, payment.currency) : 'The payment';
+    if (isAdmin && findRepayment(payment?.attempts)) return `A refund of ${what} opens. ${repaymentRefundAdvice}`;
     if (isPaidElsewhere(payment))
       return isAdmin
         ? `A refund of ${what} opens. Return the money yourself, then record it as paid.`

@@ -1,4 +1,11 @@
-import type { EventType, OrderResponse, OrderStatus, VoucherResponse, VoucherStatus } from '@ordermill/contracts';
+import type {
+  EventType,
+  OrderResponse,
+  OrderStatus,
+  PaymentResponse,
+  VoucherResponse,
+  VoucherStatus,
+} from '@ordermill/contracts';
 
 export type Tone = 'neutral' | 'waiting' | 'active' | 'good' | 'bad';
 
@@ -8,7 +15,7 @@ export interface Badge {
 }
 
 export const orderStatuses: Readonly<Record<OrderStatus, Badge>> = {
-  created: { text: 'Created', tone: 'waiting' },
+  created: { text: 'Awaiting payment', tone: 'waiting' },
   confirmed: { text: 'Confirmed', tone: 'active' },
   sent: { text: 'Sent', tone: 'active' },
   delivered: { text: 'Delivered', tone: 'good' },
@@ -25,9 +32,19 @@ type Holds = Pick<OrderResponse, 'holdReason' | 'heldUntilPaid' | 'pendingApprov
 export const awaitsOnlyApprovals = ({ holdReason, heldUntilPaid, pendingApprovals = [] }: Holds): boolean =>
   !holdReason && !heldUntilPaid && pendingApprovals.length > 0;
 
-export const orderBadge = (order: Holds & Pick<OrderResponse, 'status' | 'onHold' | 'fulfilment'>): Badge => {
+type SlowPayment = Pick<PaymentResponse, 'processingSince' | 'instructionsUrl'>;
+
+/** Whether the money of a slow payment is on its way. While it has instructions, such as a payment slip, the customer has yet to act. */
+export const isUnderWay = (payment: SlowPayment | undefined): boolean =>
+  Boolean(payment?.processingSince) && !payment?.instructionsUrl;
+
+export const orderBadge = (
+  order: Holds & Pick<OrderResponse, 'status' | 'onHold' | 'fulfilment'>,
+  payment?: SlowPayment,
+): Badge => {
   if (awaitsOnlyApprovals(order)) return { text: 'Being checked', tone: 'waiting' };
   if (order.onHold) return { text: 'On hold', tone: 'bad' };
+  if (order.status === 'created' && isUnderWay(payment)) return { text: 'Payment processing', tone: 'active' };
   return isPartlySent(order) ? partlySent : orderStatuses[order.status];
 };
 
@@ -120,6 +137,7 @@ export const eventTitles: Readonly<Record<EventType, string>> = {
   'payment.confirmed': 'Payment received',
   'payment.confirmation-withdrawn': 'Payment withdrawn',
   'payment.reconfirmed': 'Payment settled',
+  'payment.processing-failed': 'Payment failed',
   'payment.declined': 'Payment declined',
   'payment.refunded': 'Payment refunded',
   'payment.refund-failed': 'Refund failed',

@@ -78,7 +78,7 @@ const adminPlaces: readonly Place[] = [
   { to: '/shop', text: 'Shop', icon: 'shop' },
   { to: '/ops', text: 'Operations', icon: 'pulse' },
   { to: '/orders', text: 'My orders', icon: 'orders' },
-  { to: '/vouchers', text: 'Vouchers', icon: 'voucher' },
+  { to: '/vouchers', text: 'My vouchers', icon: 'voucher' },
 ];
 
 /** The role `warehouse` has no orders or vouchers of its own. */

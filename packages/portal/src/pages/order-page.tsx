@@ -8,7 +8,7 @@ import { hasParts } from '../format/pieces.js';
 import { awaitsOnlyApprovals, orderName } from '../format/words.js';
 import { CancelOrder } from './cancel-order.js';
 import { BillingPanel, DeliveryPanel } from './order-details.js';
-import { MoneyPanel, PaymentPanel } from './order-payment.js';
+import { MoneyPanel, PaymentPanel, SlowPaymentNotice } from './order-payment.js';
 import { ItemsPanel, LoadedOrder, OrderLabels, OrderProgress, OrderStatusBadge, type OrderViewProps } from './order-view.js';
 import { PayOrder } from './payment-actions.js';
 
@@ -51,7 +51,8 @@ const Order = (view: OrderViewProps): ReactNode => {
           </>
         }
       />
-      <OrderProgress order={order} />
+      <OrderProgress order={order} payment={payment} />
+      <SlowPaymentNotice order={order} payment={payment} />
       {order.onHold && <Text mb="lg">{explainHold(order)}</Text>}
       <Group align="flex-start">
         <Stack flex="3 1 400px" miw={0}>

@@ -1,4 +1,4 @@
-import { Box, Group, Skeleton, Stack, Table, Text } from '@mantine/core';
+import { Anchor, Box, Group, Skeleton, Stack, Table, Text } from '@mantine/core';
 import type { Dispute, OrderResponse, PaymentResponse, Refund } from '@ordermill/contracts';
 import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
@@ -9,8 +9,10 @@ import { Money, RelativeTime, StatusBadge } from '../components/values.js';
 import { balanceOf, breakdownOf, isOnCredit, isZero, showMoney } from '../format/money.js';
 import {
   attemptBadge,
+  attemptReason,
   attemptTitle,
   disputeBadge,
+  failureText,
   isManual,
   paymentBadge,
   reasonText,
@@ -18,19 +20,40 @@ import {
   refundMoney,
   waitingText,
 } from '../format/payments.js';
-import type { Badge } from '../format/words.js';
-import type { OrderViewProps } from './order-view.js';
+import { type Badge, isUnderWay } from '../format/words.js';
+import { OrderNotice, type OrderViewProps } from './order-view.js';
 
 interface MoneyPanelProps {
   readonly order: OrderResponse;
   readonly payment: PaymentResponse | undefined;
 }
 
+/** Says at the top of an order that a slow payment failed, or that it waits for the customer. */
+export const SlowPaymentNotice = ({ order, payment }: MoneyPanelProps): ReactNode => {
+  if (payment?.status !== 'pending' || order.status === 'cancelled') return null;
+  if (payment.instructionsUrl)
+    return (
+      <OrderNotice color="yellow" title="This order is not paid yet.">
+        The payment needs one more step, such as paying a slip or verifying an account.{' '}
+        <Anchor href={payment.instructionsUrl} target="_blank" rel="noreferrer" inherit c="inherit" fw={600} underline="always">
+          Open the payment instructions
+        </Anchor>
+      </OrderNotice>
+    );
+  return (
+    payment.failure && (
+      <OrderNotice color="red" title="This order is not paid yet.">
+        {failureText(payment.failure)} The order can still be paid another way.
+      </OrderNotice>
+    )
+  );
+};
+
 export const MoneyPanel = ({ order, payment }: MoneyPanelProps) => {
   const { currency, voucherCode, status } = order;
   const { amount, discount, due, charged, refunded } = breakdownOf(order, payment);
   const waived = payment?.waived ?? '0';
-  const dueLabel = payment?.processingSince ? 'Being paid' : 'To pay';
+  const dueLabel = isUnderWay(payment) ? 'Being paid' : 'To pay';
   const isDecided = status === 'cancelled' || (payment !== undefined && payment.status !== 'pending' && !isOnCredit(payment));
   return (
     <Panel title="Money">
@@ -52,13 +75,14 @@ export const MoneyPanel = ({ order, payment }: MoneyPanelProps) => {
 
 /** After a chargeback or a surplus, the rows above no longer tell what the shop has of this order. */
 const BalanceRows = (props: ReturnType<typeof balanceOf> & { readonly currency: string }): ReactNode => {
-  const { surplus, surplusReturned, chargedBack, net, currency } = props;
-  if (isZero(surplus) && isZero(chargedBack)) return null;
+  const { surplus, surplusReturned, chargedBack, repaid, net, currency } = props;
+  if (isZero(surplus) && isZero(chargedBack) && isZero(repaid)) return null;
   return (
     <>
       {!isZero(surplus) && <MoneyRow label="Surplus" amount={surplus} currency={currency} />}
       {!isZero(surplusReturned) && <MoneyRow label="Surplus returned" minus amount={surplusReturned} currency={currency} />}
       {!isZero(chargedBack) && <MoneyRow label="Chargeback" minus amount={chargedBack} currency={currency} />}
+      {!isZero(repaid) && <MoneyRow label="Paid again" amount={repaid} currency={currency} />}
       <MoneyRow label="Net" strong minus={net.startsWith('-')} amount={net.replace('-', '')} currency={currency} />
     </>
   );
@@ -126,7 +150,7 @@ export const PaymentPanel = (props: PaymentPanelProps): ReactNode => {
           <PaymentEntry
             key={attempt.number}
             title={attemptTitle(attempt, payment?.policy)}
-            reason={attempt.status === 'declined' && !attempt.withdrawnAt ? attempt.reason : null}
+            reason={attemptReason(attempt)}
             time={attempt.createdAt}
             badge={attemptBadge(
               attempt,

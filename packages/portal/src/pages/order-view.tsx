@@ -3,7 +3,7 @@ import type { OrderResponse, OrderStatus, PaymentResponse } from '@ordermill/con
 import { useQuery, useQueryClient, type UseQueryResult } from '@tanstack/react-query';
 import { Fragment, type ReactNode, useState } from 'react';
 import { useParams } from 'react-router';
-import { orderQuery, paymentQuery } from '../api/orders.js';
+import { orderQuery, paymentQuery, usePendingPayment } from '../api/orders.js';
 import { ApiProblem } from '../api/request.js';
 import { useUser } from '../api/session.js';
 import { CopyIcon } from '../components/copy-button.js';
@@ -13,6 +13,7 @@ import { PageHeader, Panel, useIsNarrow } from '../components/page.js';
 import { OrderLinks } from '../components/shop-links.js';
 import { Money, RelativeTime, StatusBadge } from '../components/values.js';
 import { itemTotal } from '../format/money.js';
+import { failureText } from '../format/payments.js';
 import { progressText } from '../format/pieces.js';
 import { cancelReason, isPartlySent, orderBadge, orderName, orderStatuses, partlySent } from '../format/words.js';
 import { pollingInterval, useConnectionMode } from '../live/connection.js';
@@ -67,7 +68,7 @@ export const usePollingInterval = (id: string): (() => number | false) => {
 
 export const OrderStatusBadge = ({ order }: OrderProps): ReactNode => (
   <span role="status" aria-label="Status">
-    <StatusBadge badge={orderBadge(order)} />
+    <StatusBadge badge={orderBadge(order, usePendingPayment(order))} />
   </span>
 );
 
@@ -84,15 +85,24 @@ export const OrderLabels = ({ order }: OrderProps): ReactNode => (
   </>
 );
 
+interface ProgressProps extends OrderProps {
+  readonly payment?: PaymentResponse | undefined;
+}
+
 /** How far the order has come, or why it was cancelled. */
-export const OrderProgress = ({ order }: OrderProps): ReactNode =>
+export const OrderProgress = ({ order, payment }: ProgressProps): ReactNode =>
   order.status === 'cancelled' ? (
-    <CancelledNotice order={order} />
+    <CancelledNotice order={order} payment={payment} />
   ) : (
     <Progress status={order.status} isPartial={isPartlySent(order)} />
   );
 
 const steps = ['created', 'confirmed', 'sent', 'delivered'] as const;
+
+const stepName = (step: OrderStatus, isPartial: boolean): string => {
+  if (step === 'created') return 'Placed';
+  return (isPartial && step === 'sent' ? partlySent : orderStatuses[step]).text;
+};
 
 /** A bar of four steps, filled up to the current one. */
 const Progress = ({ status, isPartial }: { readonly status: Exclude<OrderStatus, 'cancelled'>; readonly isPartial: boolean }) => {
@@ -103,7 +113,7 @@ const Progress = ({ status, isPartial }: { readonly status: Exclude<OrderStatus,
         <li key={step} aria-current={index === current ? 'step' : undefined}>
           <Box h={6} bdrs="xl" bg={index <= current ? 'indigo' : 'var(--mantine-color-default-border)'} />
           <Text size="xs" mt={6} {...(index <= current ? { fw: 600 } : { c: 'dimmed' })}>
-            {(isPartial && step === 'sent' ? partlySent : orderStatuses[step]).text}
+            {stepName(step, isPartial)}
           </Text>
         </li>
       ))}
@@ -111,15 +121,36 @@ const Progress = ({ status, isPartial }: { readonly status: Exclude<OrderStatus,
   );
 };
 
-export const CancelledNotice = ({ order }: OrderProps): ReactNode => {
+export const CancelledNotice = ({ order, payment }: ProgressProps): ReactNode => {
   const isOwn = order.userId === useUser().id;
   if (order.status !== 'cancelled') return null;
+  const failure = order.cancelReason === 'payment_expired' && payment?.failure;
+  const reason = order.cancelReason !== null && cancelReason(order.cancelReason, isOwn);
   return (
-    <Text mb="lg" p="md" bdrs="md" bg="var(--mantine-color-red-light)" c="var(--mantine-color-red-light-color)">
-      <strong>This order was cancelled.</strong> {order.cancelReason !== null && cancelReason(order.cancelReason, isOwn)}
-    </Text>
+    <OrderNotice color="red" title="This order was cancelled.">
+      {failure ? `${failureText(failure)} No other payment arrived in time.` : reason}
+    </OrderNotice>
   );
 };
+
+interface OrderNoticeProps {
+  readonly color: 'red' | 'yellow';
+  readonly title: string;
+  readonly children: ReactNode;
+}
+
+export const OrderNotice = ({ color, title, children }: OrderNoticeProps): ReactNode => (
+  <Text
+    mb="lg"
+    p="md"
+    bdrs="md"
+    bg={`var(--mantine-color-${color}-light)`}
+    c={`var(--mantine-color-${color}-light-color)`}
+    style={{ overflowWrap: 'anywhere' }}
+  >
+    <strong>{title}</strong> {children}
+  </Text>
+);
 
 /** A longer list is folded, so that the totals below it stay near the top of the page. */
 const maxUnfoldedItems = 8;

@@ -4,7 +4,7 @@ import type { OrderResponse, OrderStatus } from '@ordermill/contracts';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { useRef } from 'react';
 import { Link, useNavigate } from 'react-router';
-import { ordersQuery, usePlaceOrder } from '../api/orders.js';
+import { ordersQuery, usePendingPayment, usePlaceOrder } from '../api/orders.js';
 import { useOrderPolicy } from '../api/policies.js';
 import { useMayPlaceOrders, useSession } from '../api/session.js';
 import { Dialog } from '../components/dialog.js';
@@ -143,7 +143,7 @@ interface OrderRowProps {
 
 /** On a narrow screen, the time replaces the number, and the status is below the amount. */
 const OrderRow = ({ order, isNarrow }: OrderRowProps) => {
-  const status = <StatusBadge badge={orderBadge(order)} />;
+  const status = <StatusBadge badge={orderBadge(order, usePendingPayment(order))} />;
   const placed = <RelativeTime value={order.createdAt} />;
   return (
     <Table.Tr pos="relative">

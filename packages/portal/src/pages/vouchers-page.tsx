@@ -4,6 +4,7 @@ import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import { Link } from 'react-router';
 import { vouchersQuery } from '../api/orders.js';
+import { useIsAdmin } from '../api/session.js';
 import { CopyButton } from '../components/copy-button.js';
 import { Failure, Message } from '../components/message.js';
 import { PageHeader } from '../components/page.js';
@@ -18,9 +19,19 @@ const isStatus = (value = ''): value is VoucherStatus => Object.hasOwn(voucherSt
 export const VouchersPage = () => {
   const { filter, choose } = useAddressFilter(['status']);
   const status = isStatus(filter.status) ? filter.status : undefined;
+  const isAdmin = useIsAdmin();
   return (
     <>
-      <PageHeader title="Vouchers" below="Use them in a new order of the same currency." />
+      <PageHeader title={isAdmin ? 'My vouchers' : 'Vouchers'} below="Use them in a new order of the same currency." />
+      {isAdmin && (
+        <Text mb="md">
+          These are your own vouchers. To see or give a customer’s vouchers,{' '}
+          <Anchor component={Link} to="/shop/orders" inherit underline="always">
+            find one of their orders
+          </Anchor>
+          . That search also finds a voucher by its code.
+        </Text>
+      )}
       <Box mb="md" style={{ overflowX: 'auto' }}>
         <SegmentedControl
           aria-label="Status"
@@ -57,7 +68,7 @@ const Vouchers = ({ status }: { readonly status: VoucherStatus | undefined }) =>
     );
   if (data.data.length === 0)
     return (
-      <Message icon="voucher" title={status ? 'No such voucher' : 'No vouchers yet'}>
+      <Message icon="voucher" title={status ? 'No such voucher' : 'You have no vouchers yet'}>
         {status ? 'Choose another status to see your other vouchers.' : 'You earn one with a large order, once it is sent.'}
       </Message>
     );

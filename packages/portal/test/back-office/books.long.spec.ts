@@ -16,7 +16,7 @@ describe('The books in the back office', () => {
     skipWithoutBrowser(this);
   });
 
-  it('show an answered dispute, a late win, a late transfer, the ledger of the day, a pending refund, a forgotten dispute and wrong money', async () => {
+  it('show an answered dispute, a late win, a late transfer, the ledger of the day, a pending refund, a forgotten dispute, wrong money and a new payment', async () => {
     stripe = await startStripe();
     const { url } = await openShop({ FULFILMENT: 'manual', ...stripe.settings });
     const api = apiOf(url, 'thisisanadmintoken');
@@ -121,6 +121,27 @@ describe('The books in the back office', () => {
     await press(page, 'Close case…');
     await confirm(page, 'Close case');
     await page.getByText('more has gone back').waitFor({ state: 'hidden' });
+
+    // The customer of a delivered order pays again after a chargeback.
+    const repaid = await place('70.00');
+    await api.call(`/api/payments/pay/${repaid.id}`, { creditCardDetails });
+    await api.waitForItem<OrderResponse>('/api/orders', ({ id, status }) => id === repaid.id && status === 'confirmed');
+    for (const step of ['send', 'deliver']) await api.call(`/api/orders/${repaid.id}/${step}`, {});
+    await stripe.dispute(url, repaid.id, { status: 'lost', amount: 7_000 });
+    await page.goto(`${url}/shop/orders/${repaid.id}`);
+    await press(page, 'Record new payment…');
+    await page.getByLabel('Reference').fill('transfer 2026-0149');
+    await judge(page, 'shop-repayment');
+    await confirm(page, 'Record €70.00 as received');
+    const net = panel(page, 'Money').getByRole('row', { name: 'Net' });
+    await expect(net).toContainText('€70.00');
+    await page.getByText('A chargeback was lost').waitFor({ state: 'hidden' });
+    await panel(page, 'What happened').getByText('Paid again').waitFor();
+    await judge(page, 'shop-repaid');
+    await startAction(page, 'Withdraw payment…');
+    await confirm(page, 'Withdraw €70.00');
+    await expect(net).toContainText('€0.00');
+    await page.getByText('A chargeback was lost').waitFor();
     expect(complaints).toEqual([]);
   });
 
@@ -144,6 +165,16 @@ describe('The books in the back office', () => {
     await dialog.getByText('Nothing is paid, so this must be 0.').waitFor();
     await confirm(page, 'Cancel items');
     await page.reload();
+    await startAction(page, 'Record bank transfer…');
+    await page.getByLabel('Amount received in EUR').fill('2');
+    await page.getByLabel('Reference').fill('transfer 2026-0148');
+    await confirm(page, 'Record as received');
+    const shortfall = page.getByText('You have €18.00 less than the kept goods cost');
+    await shortfall.waitFor();
+    await judge(page, 'shop-short-payment');
+    await press(page, 'Withdraw payment…');
+    await confirm(page, 'Withdraw €2.00');
+    await shortfall.waitFor({ state: 'hidden' });
     await startAction(page, 'Record bank transfer…');
     await expect(page.getByLabel('Amount received in EUR')).toHaveValue('20.00');
     await page.getByLabel('Reference').fill('transfer 2026-0148');

@@ -2,14 +2,20 @@ import type { OrderResponse } from '@ordermill/contracts';
 import type { Page } from 'playwright-core';
 import { expect, signIn, skipWithoutBrowser, visit } from '../support/browser.js';
 import { apiOf, customerOf } from '../support/customer.js';
-import { judgeBothLooks } from '../support/judge.js';
+import { inBothLooks, judgeBothLooks } from '../support/judge.js';
 import { queryService } from '../support/shop-database.js';
 import { openShop, type Shop } from '../support/shop.js';
+import { orderRow, panel, press } from '../support/staff.js';
 
 interface FakeStripe {
   readonly url: URL;
   readonly webhooks: { shopUrl: string; deliver(): Promise<void> };
-  readonly sessions: { endDebit(orderId: string, outcome: 'succeeded' | 'failed'): void };
+  readonly sessions: {
+    clockAheadMs: number;
+    endDebit(orderId: string, outcome: 'succeeded' | 'failed'): void;
+    of(orderId: string): readonly { id: string }[];
+    issueSlip(sessionId: string): string;
+  };
   close(): Promise<void>;
 }
 
@@ -26,7 +32,7 @@ const fireTimers = async (): Promise<number> => {
   return [...(await queryService('payment', fire)), ...(await queryService('order', fire))].length;
 };
 
-describe('A direct debit at Stripe', () => {
+describe('A slow payment at Stripe', () => {
   let stripe: FakeStripe;
   let shop: Shop;
 
@@ -40,7 +46,7 @@ describe('A direct debit at Stripe', () => {
       STRIPE_API_URL: stripe.url.origin,
       STRIPE_SECRET_KEY: fake.secretKey,
       STRIPE_WEBHOOK_SECRET: 'whsec_fake',
-      STRIPE_PAYMENT_METHODS: 'card,ideal,sepa_debit,paypal',
+      STRIPE_PAYMENT_METHODS: 'card,ideal,sepa_debit,paypal,multibanco',
     });
     stripe.webhooks.shopUrl = shop.url;
   });
@@ -68,7 +74,24 @@ describe('A direct debit at Stripe', () => {
     return apiOf(shop.url, 'thisisajwttoken').call(`/api/orders/${id}`);
   };
 
-  it('is shown as being processed, and five days later the order is sent only if the money has arrived', async () => {
+  it('links to the instructions of a slip, and does not call it paid', async () => {
+    const { page } = await visit(shop.url);
+    const order = await customerOf(shop.url).place({ amount: '40.00', paymentMode: 'manual', reference: 'WEB-1042' });
+    await signIn(page, 'demo', `/orders/${order.id}`);
+    await press(page, 'Pay with Stripe');
+    await page.getByLabel('IBAN').waitFor();
+    const slipUrl = stripe.sessions.issueSlip(stripe.sessions.of(order.id)[0]?.id ?? '');
+    await stripe.webhooks.deliver();
+    await page.goto(`/orders/${order.id}`);
+    await expect(page.getByRole('link', { name: 'Open the payment instructions' })).toHaveAttribute('href', slipUrl);
+    await expect(page.getByRole('status', { name: 'Status' })).toHaveText('Awaiting payment');
+    await expect(page.getByRole('main')).not.toContainText('no need to pay again');
+    await judgeBothLooks(page, 'slip');
+    await signIn(page, 'admin', '/shop/orders');
+    await inBothLooks(page, () => expect(orderRow(page, order)).toContainText(/WEB-1042.*Awaiting payment/));
+  });
+
+  it('is shown as being processed, and if the debit fails five days later, the customer pays by card and gets the order', async () => {
     const { page } = await visit(shop.url);
     // The portal tries again if the payment of a new order is late.
     const json = { status: 404, code: 'payment_not_found', detail: 'Not yet.' };
@@ -78,9 +101,13 @@ describe('A direct debit at Stripe', () => {
     await judgeBothLooks(page, 'processing');
 
     await shop.goAway();
+    stripe.sessions.clockAheadMs = 5 * 86_400_000;
     await shop.comeBack({ NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(clockFiveDaysAhead)}` });
     await expect.poll(fireTimers).toBe(0);
-    await signIn(page, 'admin', `/shop/orders/${succeeding}`);
+    await signIn(page, 'admin', '/shop/orders');
+    await orderRow(page, { id: succeeding }).getByText('Payment processing').waitFor();
+    await judgeBothLooks(page, 'shop-processing');
+    await orderRow(page, { id: succeeding }).getByRole('link').click();
     await page.getByText('is being processed').waitFor();
     await page.getByRole('button', { name: /actions/i }).click();
     await page.getByRole('menuitem', { name: 'Record bank transfer…' }).waitFor();
@@ -95,6 +122,26 @@ describe('A direct debit at Stripe', () => {
     await page.getByRole('status', { name: 'Status' }).getByText('Delivered').waitFor();
     await page.getByRole('region', { name: 'Payment' }).getByText('On the payment page').waitFor();
     await expect(page.getByRole('main')).not.toContainText(/card/i);
-    await expect.poll(() => readOrder(failing)).toMatchObject({ status: 'cancelled', fulfilment: 'none' });
+
+    const failure = page.getByText(/The payment failed on .*: Insufficient funds\./);
+    await signIn(page, 'admin', '/shop/orders');
+    await orderRow(page, { id: failing }).getByText('Failed').waitFor();
+    await orderRow(page, { id: failing }).getByRole('link').click();
+    await failure.waitFor();
+    await judgeBothLooks(page, 'shop-failed-debit');
+    expect(await readOrder(failing)).toMatchObject({ status: 'created', fulfilment: 'none' });
+
+    await signIn(page, 'demo', `/orders/${failing}`);
+    await failure.waitFor();
+    await judgeBothLooks(page, 'failed-debit');
+    await press(page, 'Pay with Stripe');
+    await page.getByLabel('Card number').fill('4242424242424242');
+    await press(page, 'Pay 310.00 EUR');
+    await panel(page, 'Payment').waitFor();
+    await stripe.webhooks.deliver();
+    await expect.poll(() => readOrder(failing)).toMatchObject({ status: 'delivered' });
+    await page.getByRole('status', { name: 'Status' }).getByText('Delivered').waitFor();
+    await expect(panel(page, 'Payment').getByRole('listitem')).toHaveText([/Insufficient funds.*Failed/, /Paid/]);
+    await expect(failure).toBeHidden();
   });
 });

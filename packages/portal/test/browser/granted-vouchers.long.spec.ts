@@ -46,7 +46,10 @@ describe('A voucher from the shop', () => {
     const number = `#${id.slice(-8).toUpperCase()}`;
     await expect(panel(page, 'Customer’s vouchers').getByRole('link', { name: number })).toBeVisible();
 
-    await page.getByRole('link', { name: 'Back to Orders' }).click();
+    await page.getByRole('link', { name: 'My vouchers' }).click();
+    await page.getByRole('heading', { name: 'My vouchers' }).waitFor();
+    await judgeBothLooks(page, 'vouchers-of-admin');
+    await page.getByRole('link', { name: 'find one of their orders' }).click();
     await page.getByRole('searchbox').fill(`“${code.toLowerCase().replace('-', ' ').replace('-', '')}”`);
     await page.keyboard.press('Enter');
     const voucher = panel(page, 'Voucher');

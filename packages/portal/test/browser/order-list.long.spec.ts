@@ -111,7 +111,7 @@ describe('The list of orders', () => {
     await page.getByRole('link', { name: 'Back to Orders' }).click();
     await page.getByRole('searchbox', { name: 'Search' }).fill('cleo');
     await page.keyboard.press('Enter');
-    await page.getByLabel('Status').selectOption('Created');
+    await page.getByLabel('Status').selectOption('Awaiting payment');
     await page.waitForURL('**/shop/orders?search=cleo&status=created');
     await page.locator(`a[href="/shop/orders/${unpaid.id}"]`).click();
     await startAction(page, 'Hold…');

@@ -62,7 +62,7 @@ describe('Paying and cancelling in the portal', () => {
     await openUnpaid(page);
     await page.getByRole('button', { name: 'Cancel order' }).click();
     await page.getByRole('button', { name: 'Keep order' }).click();
-    await status(page, 'Created');
+    await status(page, 'Awaiting payment');
     await page.getByRole('button', { name: 'Cancel order' }).click();
     await page.getByRole('dialog').getByRole('button', { name: 'Cancel order' }).click();
     await status(page, 'Cancelled');

@@ -2,12 +2,13 @@ import type { HistoryEntry, PaymentAttempt, PaymentResponse, Refund } from '@ord
 import { expect } from 'chai';
 import { dateAndTime } from '../../src/format/dates.js';
 import { eventDetails, eventTitle, isInTimeline } from '../../src/format/events.js';
-import { balanceOf, breakdownOf, itemTotal, moneyBackOf } from '../../src/format/money.js';
+import { balanceOf, breakdownOf, itemTotal, moneyBackOf, refundableOf } from '../../src/format/money.js';
 import {
   attemptBadge,
   attemptTitle,
   cancellationText,
   canWithdraw,
+  failureText,
   paymentBadge,
   providerLabel,
   refundBadge,
@@ -176,6 +177,27 @@ describe('The words for a payment that may not be by card', () => {
       .to.include('being processed')
       .and.not.include('expires');
     expect(cancellationText(order, processing, false)).to.include('refunded when it arrives');
+  });
+
+  it('give the reason and the new deadline after a debit failed', () => {
+    const failure = { createdAt, providerReason: null, expiresAt: '2026-12-24T10:00:00Z' };
+    expect(waitingText(order, { ...pending, failure }, history)).to.include(dateAndTime(failure.expiresAt));
+    expect(failureText(failure)).to.equal(`The payment failed on ${dateAndTime(createdAt)}.`);
+    for (const providerReason of ['account_closed', 'Account closed.'])
+      expect(failureText({ ...failure, providerReason })).to.match(/: Account closed\.$/);
+  });
+
+  it('count a new payment after a chargeback, also for the customer, who is not told what is refundable', () => {
+    const lost: Refund = { ...refund, status: 'succeeded', reason: 'dispute_lost' };
+    const repaid: PaymentResponse = {
+      ...paid,
+      attempts: [{ ...attempt, status: 'succeeded', repaid: '80.00' }],
+      refunds: [lost],
+    };
+    const refunded = { ...repaid, refunds: [lost, { ...refund, amount: '30.00', ofRepayment: true }] };
+    expect(paymentBadge(repaid).text).to.equal('Paid again');
+    expect([repaid, refunded].map(refundableOf)).to.deep.equal(['80.00', '50.00']);
+    expect([repaid, refunded].map(canWithdraw)).to.deep.equal([true, false]);
   });
 
   it('offer the withdrawal only for recorded money without a refund', () => {

@@ -1,18 +1,20 @@
 import '@mantine/core/styles/Radio.css';
 import type { Dispute, OrderResponse, PaymentCase, PaymentResponse } from '@ordermill/contracts';
-import { Box, Radio, Stack } from '@mantine/core';
+import { Group, Radio, Stack } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { type ReactNode, useState } from 'react';
 import { casesQuery, type DisputeOutcome, useCloseCase } from '../../api/books.js';
-import { showMoney } from '../../format/money.js';
+import { findRepayment, isZero, showMoney } from '../../format/money.js';
+import { canWithdraw, isPaidElsewhere } from '../../format/payments.js';
 import { orderName } from '../../format/words.js';
 import { Notice } from '../ops/parts.js';
 import { hasLostGoods } from './changeable-pieces.js';
 import { FormDialog } from './form-dialog.js';
+import { RecordRepayment, WithdrawPayment } from './money-actions.js';
 
 interface CaseWords {
   readonly title: string;
-  readonly explain: (money: string, order: OrderResponse) => string;
+  readonly explain: (money: string, order: OrderResponse, payment: PaymentResponse) => string;
 }
 
 /** The cases that an admin can close, by their `direction` if they have one, and otherwise by their `reason`. */
@@ -29,10 +31,13 @@ const closableCases: ReadonlyMap<string | null, CaseWords> = new Map([
     'won_after_loss',
     {
       title: 'A lost dispute was won later',
-      explain: (money: string, order: OrderResponse) =>
-        hasLostGoods(order)
+      explain: (money: string, order: OrderResponse, payment: PaymentResponse) => {
+        if (findRepayment(payment.attempts))
+          return `You have the ${money} again, and the customer has also paid a second time. Return what you owe, or close the case if a refund already covers it.`;
+        return hasLostGoods(order)
           ? `You have the money again, so the customer may be owed up to ${money} for goods that they do not have. Refund what you owe, or close the case.`
-          : `You have the ${money} again. Nothing of this order was cancelled or returned, so you can close the case, unless you had promised the customer a refund.`,
+          : `You have the ${money} again. Nothing of this order was cancelled or returned, so you can close the case, unless you had promised the customer a refund.`;
+      },
     },
   ],
   [
@@ -40,7 +45,7 @@ const closableCases: ReadonlyMap<string | null, CaseWords> = new Map([
     {
       title: 'A chargeback was lost',
       explain: (money: string) =>
-        `The customer’s bank has taken back ${money}. If the customer has the goods, appeal at the payment gateway or ask them for the money. Then close the case.`,
+        `The customer’s bank has taken back ${money}. If the customer has the goods, appeal at the payment gateway or ask them to pay again. If you no longer expect the money, close the case.`,
     },
   ],
   [
@@ -55,8 +60,10 @@ const closableCases: ReadonlyMap<string | null, CaseWords> = new Map([
     'holds_too_little',
     {
       title: 'You hold too little for this order',
-      explain: (money: string) =>
-        `${money} more has gone back to the customer than was meant, as when a refund is paid twice. Check the refunds at the payment gateway, and settle it with the customer. Then close the case to accept the difference.`,
+      explain: (money: string, _order: OrderResponse, payment: PaymentResponse) =>
+        isPaidShort(payment)
+          ? explainShortPayment(money, payment)
+          : `${money} more has gone back to the customer than was meant, as when a refund is paid twice. Check the refunds at the payment gateway, and settle it with the customer. Then close the case to accept the difference.`,
     },
   ],
   [
@@ -77,6 +84,15 @@ const closableCases: ReadonlyMap<string | null, CaseWords> = new Map([
   ],
 ]);
 
+const isPaidShort = (payment: PaymentResponse): boolean => isPaidElsewhere(payment) && !isZero(payment.waived ?? '0');
+
+const explainShortPayment = (money: string, payment: PaymentResponse): string => {
+  const remedy = canWithdraw(payment)
+    ? 'If you mistyped the amount, or when the rest arrives, withdraw the payment and record the whole sum. Otherwise,'
+    : 'The payment has a refund, so it cannot be withdrawn. Settle it with the customer, and';
+  return `You have ${money} less than the kept goods cost. ${remedy} close the case to accept the difference.`;
+};
+
 const wordsOf = ({ direction, reason }: PaymentCase): CaseWords | undefined => closableCases.get(direction ?? reason);
 
 /** Undefined for a stopped refund or an open dispute. */
@@ -90,22 +106,33 @@ interface DisputeCasesProps {
 /** The cases of an order that an admin can close. */
 export const DisputeCases = ({ order, payment }: DisputeCasesProps): ReactNode => {
   const cases = useQuery({ ...casesQuery, enabled: payment !== undefined }).data?.data ?? [];
+  if (!payment) return null;
   return cases.map((each) => {
     const words = each.orderId === order.id && wordsOf(each);
-    return words && <DisputeCase key={`${each.id} ${each.reason}`} order={order} found={each} words={words} />;
+    return words && <DisputeCase key={`${each.id} ${each.reason}`} order={order} payment={payment} found={each} words={words} />;
   });
 };
 
 interface DisputeCaseProps {
   readonly order: OrderResponse;
+  readonly payment: PaymentResponse;
   readonly found: PaymentCase;
   readonly words: CaseWords;
 }
 
-const DisputeCase = ({ order, found: { id, amount, currency, direction }, words }: DisputeCaseProps): ReactNode => (
+const DisputeCase = ({
+  order,
+  payment,
+  found: { id, kind, amount, currency, direction },
+  words,
+}: DisputeCaseProps): ReactNode => (
   <Notice color="yellow" title={words.title} role="status" mb="lg">
-    {words.explain(showMoney(amount, currency), order)}
-    <Box mt="xs">
+    {words.explain(showMoney(amount, currency), order, payment)}
+    <Group gap="xs" mt="xs">
+      {kind === 'dispute' && payment.repayable && <RecordRepayment order={order} payment={payment} />}
+      {direction === 'holds_too_little' && isPaidShort(payment) && canWithdraw(payment) && (
+        <WithdrawPayment order={order} payment={payment} />
+      )}
       <FormDialog
         label="Close case…"
         button={{ size: 'xs' }}
@@ -119,7 +146,7 @@ const DisputeCase = ({ order, found: { id, amount, currency, direction }, words 
       >
         This moves no money, and changes nothing at the payment gateway.
       </FormDialog>
-    </Box>
+    </Group>
   </Notice>
 );
 

@@ -12,8 +12,16 @@ import {
   useRetryRefund,
 } from '../../api/shop.js';
 import { ConfirmDialog, type OpenerProps } from '../../components/dialog.js';
-import { isOnCredit, refundableOf, showMoney } from '../../format/money.js';
-import { hasChargeback, isManual, isPaidElsewhere, refundMoney, withdrawalText } from '../../format/payments.js';
+import { findRepayment, isOnCredit, refundableOf, showMoney } from '../../format/money.js';
+import {
+  hasChargeback,
+  isManual,
+  isPaidElsewhere,
+  moneyToWithdraw,
+  refundMoney,
+  repaymentRefundAdvice,
+  withdrawalText,
+} from '../../format/payments.js';
 import { priceProblem, readAmount } from '../../format/typed-numbers.js';
 import { orderName, sentence } from '../../format/words.js';
 import type { OrderProps } from '../order-view.js';
@@ -37,7 +45,7 @@ export const RecordPayment = ({ order, payment, opener }: PaymentProps): ReactNo
   const amountField: Field<'amount'> = {
     name: 'amount',
     label: `Amount received in ${currency}`,
-    description: `The invoice was ${money} before items were cancelled or returned. The difference is waived.`,
+    description: `The invoice was ${money} before items were cancelled or returned. If the amount differs from the price of the kept goods, a case opens.`,
     kind: 'amount',
     suggestion: reduced ?? '',
     check: (text) => readAmount(text, currency).problem ?? null,
@@ -67,6 +75,31 @@ export const RecordPayment = ({ order, payment, opener }: PaymentProps): ReactNo
   );
 };
 
+/** Records the money that a customer has paid again after a lost dispute, such as a debit that came back. */
+export const RecordRepayment = ({ opener, ...current }: PaymentProps): ReactNode => {
+  const [{ order, payment }, onOpen] = useAsOpened(current);
+  const { repayable: amount = '0', currency } = payment;
+  const money = showMoney(amount, currency);
+  return (
+    <FormDialog
+      opener={opener}
+      label="Record new payment…"
+      button={{ size: 'xs' }}
+      title="Record a new payment"
+      fields={[referenceField]}
+      act={`Record ${money} as received`}
+      failed="The payment was not recorded"
+      onOpen={onOpen}
+      action={useRecordPayment(order.id)}
+      toBody={({ reference }) => ({ reference, amount })}
+      done={() => `${money} for order ${orderName(order)} is recorded as received.`}
+    >
+      The customer owes {money} after the chargeback. Do this only when all of it is in your account. If you win the dispute after
+      all, you owe the customer this money.
+    </FormDialog>
+  );
+};
+
 const referenceField: Field<'reference'> = {
   name: 'reference',
   label: 'Reference',
@@ -80,18 +113,20 @@ export const WithdrawPayment = ({ opener, ...current }: PaymentProps): ReactNode
   return (
     <FormDialog
       opener={opener}
+      label="Withdraw payment…"
+      button={{ size: 'xs' }}
       title="Withdraw this payment?"
       fields={[]}
-      act={`Withdraw ${showMoney(refundableOf(payment), payment.currency)}`}
+      act={`Withdraw ${moneyToWithdraw(payment)}`}
       leave="Keep it"
       isHarmful
       failed="The payment was not withdrawn"
       onOpen={onOpen}
       action={useWithdrawPayment(order.id)}
-      toBody={() => ({ attempt: payment.attempts.length })}
+      toBody={() => ({ attempt: findRepayment(payment.attempts)?.number ?? payment.attempts.length })}
       done={() => `The payment of order ${orderName(order)} is withdrawn.`}
     >
-      Do this only if you recorded the money by mistake, such as on the wrong order. {withdrawalText(order, payment)}
+      Do this only if you recorded the money on the wrong order or with the wrong amount. {withdrawalText(order, payment)}
     </FormDialog>
   );
 };
@@ -131,6 +166,7 @@ export const RefundOrder = ({ order, payment, opener }: PaymentProps): ReactNode
 const refundWords = (payment: PaymentResponse): readonly [act: string, explanation: string] => {
   if (isPaidElsewhere(payment))
     return ['Record as returned', 'This moves no money. Return it yourself first: the customer reads “Refunded” at once.'];
+  if (findRepayment(payment.attempts)) return ['Refund', repaymentRefundAdvice];
   if (hasChargeback(payment))
     return [
       'Refund after the dispute',

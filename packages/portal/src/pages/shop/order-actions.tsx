@@ -9,7 +9,7 @@ import type { PaidOrder } from '../payment-actions.js';
 import { type Action, chooseActions, firstManualRefund, firstOpenReturn, isReadyToSend } from './action-choice.js';
 import { CancelItems } from './cancel-items.js';
 import { DeliverOrder, EditTracking, HoldOrder, ReleaseOrder, SendOrder, SkipApprovals } from './fulfilment-actions.js';
-import { RecordPayment, RecordRefund, RefundOrder, WithdrawPayment } from './money-actions.js';
+import { RecordPayment, RecordRefund, RecordRepayment, RefundOrder, WithdrawPayment } from './money-actions.js';
 import { PrintSlips } from './packing-slips.js';
 import { PaymentLink } from './payment-link.js';
 import { OpenReturn, ReceiveReturn } from './return-actions.js';
@@ -29,6 +29,7 @@ const labels: Readonly<Record<Action, string>> = {
   receiveReturn: 'Receive return…',
   recordPayment: 'Record bank transfer…',
   recordLatePayment: 'Record late transfer…',
+  recordRepayment: 'Record new payment…',
   paymentLink: 'Get payment link…',
   refund: 'Refund…',
   recordRefund: 'Record refund as paid…',
@@ -118,6 +119,7 @@ const Dialogs = ({ order, payment, openerOf }: DialogsProps): ReactNode => {
       {payment && (
         <>
           <RecordPayment order={order} payment={payment} opener={openerOf(paymentAction)} />
+          <RecordRepayment order={order} payment={payment} opener={openerOf('recordRepayment')} />
           <PaymentLink order={order} opener={openerOf('paymentLink')} />
           <WithdrawPayment order={order} payment={payment} opener={openerOf('withdrawPayment')} />
           <RefundOrder order={order} payment={payment} opener={openerOf('refund')} />

@@ -13,7 +13,7 @@ import { Notice } from '../ops/parts.js';
 import { BillingPanel, DeliveryPanel, Facts } from '../order-details.js';
 import { HistoryPanel } from '../order-history.js';
 import { OrderParts } from '../order-parts.js';
-import { MoneyPanel, PaymentPanel } from '../order-payment.js';
+import { MoneyPanel, PaymentPanel, SlowPaymentNotice } from '../order-payment.js';
 import { CancelledNotice, ItemsPanel, LoadedOrder, type OrderProps, type OrderViewProps } from '../order-view.js';
 import { isOpen } from './action-choice.js';
 import { ChangeAddress, ChangeBillingAddress } from './change-address.js';
@@ -48,7 +48,8 @@ const Order = (view: OrderViewProps): ReactNode => {
           Journey
         </Anchor>
       </OrderHeader>
-      <CancelledNotice order={order} />
+      <CancelledNotice order={order} payment={payment} />
+      <SlowPaymentNotice order={order} payment={payment} />
       {order.holdReason && <HoldNotice reason={order.holdReason} order={order} payment={payment} />}
       {order.heldUntilPaid && (
         <Notice color="yellow" title="The payment was withdrawn" role="status" mb="lg">

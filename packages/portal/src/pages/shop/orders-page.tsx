@@ -4,6 +4,7 @@ import { useQuery } from '@tanstack/react-query';
 import { type ReactNode, useState } from 'react';
 import { Link } from 'react-router';
 import { casesQuery, orderExportAddress, ordersWithOpenQuery } from '../../api/books.js';
+import { usePendingPayment } from '../../api/orders.js';
 import { shopOrdersQuery } from '../../api/shop.js';
 import { Message } from '../../components/message.js';
 import { PageHeader, useIsNarrow } from '../../components/page.js';
@@ -12,7 +13,7 @@ import { Money, StatusBadge } from '../../components/values.js';
 import { dateAndTime, dayWindow } from '../../format/dates.js';
 import { periodProblem } from '../../format/periods.js';
 import { isZero, moneyBackOf } from '../../format/money.js';
-import { openPaymentFilters, paymentStatuses } from '../../format/payments.js';
+import { openPaymentFilters, paymentBadge, paymentStatuses } from '../../format/payments.js';
 import { type Badge, choicesOf, orderBadge, orderStatuses, orderTitle } from '../../format/words.js';
 import { Loaded, SearchField } from '../ops/parts.js';
 import { DemoHint } from './demo-hint.js';
@@ -168,7 +169,6 @@ const NoOrders = ({ isFiltered, hasMore }: { readonly isFiltered: boolean; reado
 const OrderTable = ({ orders }: { readonly orders: readonly OrderResponse[] }): ReactNode => {
   const isNarrow = useIsNarrow();
   const { open } = useFilter();
-  const Row = isNarrow ? NarrowRow : WideRow;
   const cases = useQuery(casesQuery).data?.data ?? [];
   const withOpenRefund = new Set(cases.filter(({ kind }) => kind === 'refund').map(({ orderId }) => orderId));
   return (
@@ -184,11 +184,7 @@ const OrderTable = ({ orders }: { readonly orders: readonly OrderResponse[] }): 
         </Table.Thead>
         <Table.Tbody>
           {orders.map((order) => (
-            <Row
-              key={order.id}
-              order={order}
-              payment={orderPaymentBadge(order, open === 'refund' || withOpenRefund.has(order.id))}
-            />
+            <OrderRow key={order.id} order={order} hasOpenRefund={open === 'refund' || withOpenRefund.has(order.id)} />
           ))}
         </Table.Tbody>
       </Table>
@@ -196,12 +192,20 @@ const OrderTable = ({ orders }: { readonly orders: readonly OrderResponse[] }): 
   );
 };
 
+const OrderRow = ({ order, hasOpenRefund }: { readonly order: OrderResponse; readonly hasOpenRefund: boolean }): ReactNode => {
+  const Row = useIsNarrow() ? NarrowRow : WideRow;
+  const pending = usePendingPayment(order);
+  const payment = pending?.processingSince || pending?.failure ? paymentBadge(pending) : orderPaymentBadge(order, hasOpenRefund);
+  return <Row order={order} status={orderBadge(order, pending)} payment={payment} />;
+};
+
 interface RowProps {
   readonly order: OrderResponse;
+  readonly status: Badge;
   readonly payment: Badge;
 }
 
-const WideRow = ({ order, payment }: RowProps): ReactNode => (
+const WideRow = ({ order, status, payment }: RowProps): ReactNode => (
   <Table.Tr>
     <Table.Td maw={0} miw={110} w="50%">
       <OrderLink id={order.id} />
@@ -218,7 +222,7 @@ const WideRow = ({ order, payment }: RowProps): ReactNode => (
       {dateAndTime(order.createdAt)}
     </Table.Td>
     <Table.Td>
-      <StatusBadge badge={orderBadge(order)} />
+      <StatusBadge badge={status} />
     </Table.Td>
     <Table.Td>
       <StatusBadge badge={payment} />
@@ -227,15 +231,16 @@ const WideRow = ({ order, payment }: RowProps): ReactNode => (
   </Table.Tr>
 );
 
-const NarrowRow = ({ order, payment }: RowProps): ReactNode => (
+const NarrowRow = ({ order, status, payment }: RowProps): ReactNode => (
   <Table.Tr style={{ verticalAlign: 'top' }}>
     <Table.Td maw={0} w="100%">
       <Text size="sm" truncate>
         <OrderLink id={order.id} /> {customerName(order)}
       </Text>
+      {order.reference && <Small>{order.reference}</Small>}
       <Small>{dateAndTime(order.createdAt)}</Small>
       <Group gap={6} mt={6} wrap="nowrap">
-        <StatusBadge badge={orderBadge(order)} />
+        <StatusBadge badge={status} />
         <StatusBadge badge={payment} />
       </Group>
     </Table.Td>

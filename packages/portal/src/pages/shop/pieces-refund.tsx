@@ -5,8 +5,8 @@ import { compareMoney, formatMoney, parseMoney } from '@ordermill/kernel';
 import type { ReactNode } from 'react';
 import type { RefundedPieces } from '../../api/fulfilment.js';
 import { Money } from '../../components/values.js';
-import { isOnCredit, isZero, lessVoucher, refundableOf, showMoney } from '../../format/money.js';
-import { hasChargeback, isPaidElsewhere } from '../../format/payments.js';
+import { findRepayment, isOnCredit, isZero, lessVoucher, refundableOf, showMoney } from '../../format/money.js';
+import { hasChargeback, isPaidElsewhere, repaymentRefundAdvice } from '../../format/payments.js';
 import { readAmount } from '../../format/typed-numbers.js';
 import { Notice } from '../ops/parts.js';
 import { type Field, withNote } from './form-dialog.js';
@@ -103,6 +103,7 @@ const warningsOf = (order: OrderResponse, payment: PaymentResponse | undefined):
     !isZero(earlier) &&
       `${showMoney(earlier, order.currency)} went back to the customer earlier. If that was for these pieces, deduct it.`,
     isPaidElsewhere(payment) && 'This opens a refund. Return the money yourself, then record it as paid.',
+    findRepayment(payment?.attempts) !== undefined && repaymentRefundAdvice,
     hasChargeback(payment) && 'The refund waits until the dispute ends.',
   ].filter((warning) => warning !== false);
 };
