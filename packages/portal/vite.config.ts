@@ -18,8 +18,15 @@ export default defineConfig({
     chunkSizeWarningLimit: 800,
     rolldownOptions: {
       checks: { bundlerTimings: false },
-      // One file for all code of the first load: separate files compress worse.
-      output: { codeSplitting: { groups: [{ name: 'base', tags: ['$initial'] }] } },
+      // One file for all code of the first load, and one for what the pages of an order share: separate files compress worse.
+      output: {
+        codeSplitting: {
+          groups: [
+            { name: 'base', tags: ['$initial'] },
+            { name: 'order', test: /pages[\\/]order-(view|details|payment)\.tsx$/ },
+          ],
+        },
+      },
     },
   },
   server: { proxy: { '/api': gateway, '/auth': gateway } },

@@ -68,6 +68,9 @@ const orderPayment = z.object({
     description:
       'Only while a chargeback has taken money: what has left in each way. Unlike `refunded`, it can exceed the payment.',
   }),
+  repaid: decimal
+    .exactOptional()
+    .meta({ description: 'Only if the customer has paid again after a lost dispute. `refunded` still includes the loss.' }),
   withdrawn: z
     .boolean()
     .exactOptional()

@@ -52,6 +52,7 @@ export const toResponse = (
         ...(payment.onCredit && { onCredit: true }),
         ...(payment.disputed && { disputed: true }),
         ...(payment.ledger && { ledger: payment.ledger }),
+        ...(payment.repaid && { repaid: payment.repaid }),
         ...(payment.withdrawn && { withdrawn: true }),
       }
     : null,

@@ -209,6 +209,7 @@ const toSummary = (payment: Payment): PaymentSummary => {
     ...(payment.openDisputes.length > 0 && { disputed: true }),
     ...(payment.isWithdrawn && { withdrawn: true }),
     ...(sum(chargebacks) > 0 && { ledger: { refunds: ifMoved(sum(refunds)), chargebacks: ifMoved(sum(chargebacks)) } }),
+    ...(payment.repayment && { repaid: ifMoved(payment.repayment.minor) }),
     moved: { received: ifMoved(receivedOf(payment)), refunded: ifMoved(refundedOf(payment)) },
     reference: confirmation?.reference ?? null,
     lostDisputes,

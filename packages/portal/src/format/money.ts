@@ -111,9 +111,9 @@ export const balanceOf = (
   };
 };
 
-/** What has gone back of an order's payment, for a list. */
-export const moneyBackOf = ({ refunded, ledger }: OrderPayment, currency: string): string =>
-  ledger ? sum(ledger.refunds, ledger.chargebacks, currency) : refunded;
+/** What has gone back of an order's payment and was not paid again, for a list. */
+export const moneyBackOf = ({ refunded, ledger, repaid = '0' }: OrderPayment, currency: string): string =>
+  lessVoucher(ledger ? sum(ledger.refunds, ledger.chargebacks, currency) : refunded, repaid, currency);
 
 /** The money that an admin recorded after a lost dispute, unless it was withdrawn. */
 export const findRepayment = (attempts: readonly PaymentAttempt[] = []): PaymentAttempt | undefined =>

@@ -30,29 +30,6 @@ export const awaitsMoney = (
 export const wouldOvercharge = ({ payment, items }: Pick<OrderResponse, 'payment' | 'items'>): boolean =>
   payment?.withdrawn === true && items.some(({ cancelled = 0, returned = 0 }) => cancelled + returned > 0);
 
-/** Whether an admin can take back the money that was recorded for an order. */
-export const canWithdraw = (
-  payment: Pick<PaymentResponse, 'status' | 'policy' | 'attempts' | 'refunds'> | null | undefined,
-): boolean => {
-  if (!payment) return false;
-  if (findRepayment(payment.attempts)) return !payment.refunds.some(({ ofRepayment }) => ofRepayment);
-  return payment.status === 'confirmed' && isPaidElsewhere(payment) && payment.refunds.every(({ surplus }) => Boolean(surplus));
-};
-
-export const moneyToWithdraw = (payment: PaymentResponse): string =>
-  showMoney(findRepayment(payment.attempts)?.repaid ?? refundableOf(payment), payment.currency);
-
-/** What happens if that money is withdrawn now. */
-export const withdrawalText = (order: Pick<OrderResponse, 'fulfilment'>, payment: PaymentResponse): string => {
-  const reversal = `The ledger gets a reversal of ${moneyToWithdraw(payment)}, and no money moves.`;
-  if (findRepayment(payment.attempts)) return `${reversal} The customer owes the money of the chargeback again.`;
-  if (payment.attempts.some((attempt) => isCreditApproval(attempt, payment.policy)))
-    return `${reversal} The invoice is open again.`;
-  if (order.fulfilment === 'complete') return `${reversal} The goods have left, so a case stays open until the order is paid.`;
-  if (order.fulfilment === 'partial') return `${reversal} Until the order is paid, a case stays open and the rest is not sent.`;
-  return `${reversal} The order is not sent until it is paid.`;
-};
-
 /** Whether an open dispute keeps refunds from being sent. An inquiry does not. */
 export const hasChargeback = (payment: Pick<PaymentResponse, 'disputes'> | undefined): boolean =>
   payment?.disputes?.some(({ status, refundable }) => status === 'open' && !refundable) ?? false;
@@ -67,7 +44,7 @@ export const paymentStatuses: Readonly<Record<PaymentStatus, Badge>> = {
 
 const processing: Badge = { text: 'Processing', tone: 'active' };
 const failed: Badge = { text: 'Failed', tone: 'bad' };
-const paidAgain: Badge = { text: 'Paid again', tone: 'good' };
+export const paidAgain: Badge = { text: 'Paid again', tone: 'good' };
 export const onCredit: Badge = { text: 'On credit', tone: 'waiting' };
 export const refundOpen: Badge = { text: 'Refund open', tone: 'waiting' };
 export const disputed: Badge = { text: 'Disputed', tone: 'bad' };
@@ -98,7 +75,7 @@ export const paymentBadge = (payment: PaymentResponse): Badge => {
 const receiptOf = ({ reason }: PaymentAttempt): string | undefined => /^received elsewhere: (.*)/s.exec(reason ?? '')?.[1];
 
 /** An order on credit keeps this attempt when its invoice is paid, and its policy changes. */
-const isCreditApproval = (attempt: PaymentAttempt, policy: string | null | undefined): boolean =>
+export const isCreditApproval = (attempt: PaymentAttempt, policy: string | null | undefined): boolean =>
   attempt.status === 'succeeded' && (policy === 'credit-limit' || (policy === 'elsewhere' && receiptOf(attempt) === undefined));
 
 export const attemptTitle = (attempt: PaymentAttempt, policy: string | null | undefined): string => {
@@ -198,28 +175,3 @@ export const waitingText = (
 
 export const repaymentRefundAdvice =
   'The payment gateway cannot return what the customer paid again, so return that part yourself, then record it as paid.';
-
-/** What happens to money and voucher if an order is cancelled now. */
-export const cancellationText = (
-  order: Pick<OrderResponse, 'status' | 'paymentMode' | 'amount'>,
-  payment: PaymentResponse | undefined,
-  isAdmin: boolean,
-): string => {
-  if (payment?.instructionsUrl) return 'If the payment still arrives, it will be refunded.';
-  if (payment?.processingSince) return 'The payment cannot be stopped. It will be refunded when it arrives.';
-  if (order.status === 'created')
-    return order.paymentMode === 'manual' ? 'Nothing will be charged.' : 'Any payment will be refunded.';
-  const money = (): string => {
-    const left = payment ? refundableOf(payment) : order.amount;
-    if (isOnCredit(payment) || payment?.withdrawal) return 'It is not paid yet, so nothing is refunded.';
-    if (isZero(left)) return 'There is no further money to refund.';
-    const what = payment ? showMoney(left, payment.currency) : 'The payment';
-    if (isAdmin && findRepayment(payment?.attempts)) return `A refund of ${what} opens. ${repaymentRefundAdvice}`;
-    if (isPaidElsewhere(payment))
-      return isAdmin
-        ? `A refund of ${what} opens. Return the money yourself, then record it as paid.`
-        : `The shop will return ${what}.`;
-    return hasChargeback(payment) ? `The refund of ${what} waits until the dispute ends.` : `${what} will be refunded.`;
-  };
-  return `${money()} A voucher earned with this order will be revoked.`;
-};

@@ -1,13 +1,15 @@
-import { Alert, Button, Tooltip } from '@mantine/core';
+import { Button, Skeleton, Tooltip } from '@mantine/core';
 import { useDisclosure } from '@mantine/hooks';
-import { useImperativeHandle } from 'react';
+import { Suspense, useImperativeHandle } from 'react';
 import { useCancelOrder } from '../api/orders.js';
 import { useSession } from '../api/session.js';
 import { ConfirmDialog, type OpenerProps } from '../components/dialog.js';
+import { lazyPart } from '../components/lazy-part.js';
 import { toast } from '../components/toasts.js';
-import { cancellationText } from '../format/payments.js';
-import { notCancellable, orderName, orderTitle } from '../format/words.js';
+import { notCancellable, orderName } from '../format/words.js';
 import type { PaidOrder } from './payment-actions.js';
+
+const CancellationEffects = lazyPart(async () => (await import('./cancellation-effects.js')).CancellationEffects);
 
 export const CancelOrder = ({ order, payment, opener }: PaidOrder & OpenerProps) => {
   const [isOpen, { open, close }] = useDisclosure();
@@ -48,20 +50,9 @@ export const CancelOrder = ({ order, payment, opener }: PaidOrder & OpenerProps)
         onAct={() => cancelling.mutate(undefined, { onSuccess: cancelled })}
         onClose={close}
       >
-        <strong>{orderTitle(order)}</strong> will be cancelled. This cannot be undone.{' '}
-        {cancellationText(order, payment, user?.role === 'admin')}
-        {order.status === 'sent' && (
-          <Alert
-            color="yellow"
-            mt="sm"
-            title={(order.parcels?.length ?? 1) > 1 ? 'The parcels have left' : 'The parcel has left'}
-          >
-            Cancelling does not bring the goods back.{' '}
-            {user?.role === 'admin' &&
-              order.items.length > 0 &&
-              'To refund them only when they come back, open a return instead.'}
-          </Alert>
-        )}
+        <Suspense fallback={<Skeleton height={72} />}>
+          <CancellationEffects order={order} payment={payment} />
+        </Suspense>
       </ConfirmDialog>
     </>
   );

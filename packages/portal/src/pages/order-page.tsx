@@ -8,12 +8,13 @@ import { hasParts } from '../format/pieces.js';
 import { awaitsOnlyApprovals, orderName } from '../format/words.js';
 import { CancelOrder } from './cancel-order.js';
 import { BillingPanel, DeliveryPanel } from './order-details.js';
-import { MoneyPanel, PaymentPanel, SlowPaymentNotice } from './order-payment.js';
+import { MoneyPanel, PaymentPanel } from './order-payment.js';
 import { ItemsPanel, LoadedOrder, OrderLabels, OrderProgress, OrderStatusBadge, type OrderViewProps } from './order-view.js';
 import { PayOrder } from './payment-actions.js';
 
 const HistoryPanel = lazyPart(async () => (await import('./order-history.js')).HistoryPanel);
 const OrderParts = lazyPart(async () => (await import('./order-parts.js')).OrderParts);
+const SlowPaymentNotice = lazyPart(async () => (await import('./slow-payment-notice.js')).SlowPaymentNotice);
 
 /** An order, for its customer. Staff see the orders of others in the shop. */
 export const OrderPage = (): ReactNode => <LoadedOrder>{(view) => <Order {...view} />}</LoadedOrder>;
@@ -52,7 +53,11 @@ const Order = (view: OrderViewProps): ReactNode => {
         }
       />
       <OrderProgress order={order} payment={payment} />
-      <SlowPaymentNotice order={order} payment={payment} />
+      {(payment?.failure ?? payment?.instructionsUrl) && (
+        <Suspense>
+          <SlowPaymentNotice order={order} payment={payment} />
+        </Suspense>
+      )}
       {order.onHold && <Text mb="lg">{explainHold(order)}</Text>}
       <Group align="flex-start">
         <Stack flex="3 1 400px" miw={0}>

@@ -1,4 +1,4 @@
-import { Anchor, Box, Group, Skeleton, Stack, Table, Text } from '@mantine/core';
+import { Box, Group, Skeleton, Stack, Table, Text } from '@mantine/core';
 import type { Dispute, OrderResponse, PaymentResponse, Refund } from '@ordermill/contracts';
 import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
@@ -12,7 +12,6 @@ import {
   attemptReason,
   attemptTitle,
   disputeBadge,
-  failureText,
   isManual,
   paymentBadge,
   reasonText,
@@ -21,33 +20,12 @@ import {
   waitingText,
 } from '../format/payments.js';
 import { type Badge, isUnderWay } from '../format/words.js';
-import { OrderNotice, type OrderViewProps } from './order-view.js';
+import type { OrderViewProps } from './order-view.js';
 
 interface MoneyPanelProps {
   readonly order: OrderResponse;
   readonly payment: PaymentResponse | undefined;
 }
-
-/** Says at the top of an order that a slow payment failed, or that it waits for the customer. */
-export const SlowPaymentNotice = ({ order, payment }: MoneyPanelProps): ReactNode => {
-  if (payment?.status !== 'pending' || order.status === 'cancelled') return null;
-  if (payment.instructionsUrl)
-    return (
-      <OrderNotice color="yellow" title="This order is not paid yet.">
-        The payment needs one more step, such as paying a slip or verifying an account.{' '}
-        <Anchor href={payment.instructionsUrl} target="_blank" rel="noreferrer" inherit c="inherit" fw={600} underline="always">
-          Open the payment instructions
-        </Anchor>
-      </OrderNotice>
-    );
-  return (
-    payment.failure && (
-      <OrderNotice color="red" title="This order is not paid yet.">
-        {failureText(payment.failure)} The order can still be paid another way.
-      </OrderNotice>
-    )
-  );
-};
 
 export const MoneyPanel = ({ order, payment }: MoneyPanelProps) => {
   const { currency, voucherCode, status } = order;

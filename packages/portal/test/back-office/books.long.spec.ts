@@ -138,6 +138,9 @@ describe('The books in the back office', () => {
     await page.getByText('A chargeback was lost').waitFor({ state: 'hidden' });
     await panel(page, 'What happened').getByText('Paid again').waitFor();
     await judge(page, 'shop-repaid');
+    await openTab(page, 'Orders');
+    await orderRow(page, repaid).getByText('Paid again').waitFor();
+    await orderRow(page, repaid).getByRole('link').click();
     await startAction(page, 'Withdraw payment…');
     await confirm(page, 'Withdraw €70.00');
     await expect(net).toContainText('€0.00');

@@ -18,7 +18,7 @@ describe('An order in the portal', () => {
     await page.getByRole('button', { name: 'Place order' }).click();
     await page.getByRole('heading', { name: 'test top up e wallet' }).waitFor();
     await page.getByRole('status', { name: 'Status' }).getByText('Delivered').waitFor();
-    await page.getByRole('region', { name: 'Payment' }).getByText('Paid').first().waitFor();
+    await page.getByRole('region', { name: 'Payment' }).getByText('Paid', { exact: true }).first().waitFor();
     await expect(page.getByRole('region', { name: 'Money' })).toContainText(/Charged\s+€207\.00/, asShown);
     await page.getByRole('link', { name: 'Vouchers' }).click();
     await page.getByText('€5.00').first().waitFor();

@@ -61,7 +61,7 @@ describe('The pages of the portal', () => {
   it('are accessible: an order, its payment and its cancellation', async () => {
     const { page } = seen;
     await signIn(page, 'demo', `/orders/${ids.items}`);
-    await page.getByRole('region', { name: 'Payment' }).getByText('Paid').first().waitFor();
+    await page.getByRole('region', { name: 'Payment' }).getByText('Paid', { exact: true }).first().waitFor();
     await judgeBothLooks(page, 'order');
     await page.goto(`/orders/${ids.cancelled}`);
     await page.getByText('This order was cancelled.').waitFor();

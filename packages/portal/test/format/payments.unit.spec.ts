@@ -6,8 +6,6 @@ import { balanceOf, breakdownOf, itemTotal, moneyBackOf, refundableOf } from '..
 import {
   attemptBadge,
   attemptTitle,
-  cancellationText,
-  canWithdraw,
   failureText,
   paymentBadge,
   providerLabel,
@@ -16,6 +14,8 @@ import {
 } from '../../src/format/payments.js';
 import { cancelReason } from '../../src/format/words.js';
 import { orderPaymentBadge, refundOutcome } from '../../src/pages/shop/words.js';
+import { canWithdraw } from '../../src/pages/shop/withdrawal.js';
+import { cancellationText } from '../../src/format/cancellation.js';
 
 const createdAt = '2026-11-21T10:00:00Z';
 const id = '01a1fcaa-8b52-7417-a60b-52b7150fb667';

@@ -22,6 +22,12 @@ describe('The refunds apart from those for pieces', () => {
     expect(['0.000', '3.340', '4.333'].map(other)).to.deep.equal(['0.000', '0.000', '1.000']);
   });
 
+  it('leave out a chargeback that the customer has paid again', () => {
+    const order = { currency: 'EUR', payment: { status: 'confirmed', refunded: '70.00', repaid: '70.00' } } as const;
+    expect(otherRefundsOf(order)).to.equal('0.00');
+    expect(otherRefundsOf(order, [{ amount: '70.00', status: 'succeeded', reason: 'dispute_lost' }])).to.equal('0.00');
+  });
+
   it('are not hidden by an open refund for pieces, and the admin is warned of that one', () => {
     const cancellations = [{ number: 1, lines: [], refund: '1000', createdAt: '' }];
     const open = { amount: '1000', status: 'failed', reason: 'items_cancelled' } as const;

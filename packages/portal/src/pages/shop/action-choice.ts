@@ -1,11 +1,12 @@
 // What staff can do with an order in its state, and which of these actions is its next step.
 import type { OrderResponse, PaymentResponse, Refund, ReturnResponse } from '@ordermill/contracts';
 import { isOnCredit, isZero, refundableOf } from '../../format/money.js';
-import { awaitsMoney, canWithdraw, isManual, wouldOvercharge } from '../../format/payments.js';
+import { awaitsMoney, isManual, wouldOvercharge } from '../../format/payments.js';
 import { isInParcels } from '../../format/pieces.js';
 import { awaitsOnlyApprovals, isPartlySent, notCancellable } from '../../format/words.js';
 import { piecesToCancel, piecesToReturn } from './changeable-pieces.js';
 import { isNothingPaid } from './refund-suggestion.js';
+import { canWithdraw } from './withdrawal.js';
 
 export interface Situation {
   readonly order: OrderResponse;

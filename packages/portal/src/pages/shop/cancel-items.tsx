@@ -1,7 +1,7 @@
 import type { ReactNode } from 'react';
 import { useCancelItems } from '../../api/fulfilment.js';
 import type { OpenerProps } from '../../components/dialog.js';
-import { cancellationText } from '../../format/payments.js';
+import { cancellationText } from '../../format/cancellation.js';
 import { piecesText } from '../../format/pieces.js';
 import { orderName } from '../../format/words.js';
 import { Notice } from '../ops/parts.js';

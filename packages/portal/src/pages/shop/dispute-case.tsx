@@ -5,12 +5,13 @@ import { useQuery } from '@tanstack/react-query';
 import { type ReactNode, useState } from 'react';
 import { casesQuery, type DisputeOutcome, useCloseCase } from '../../api/books.js';
 import { findRepayment, isZero, showMoney } from '../../format/money.js';
-import { canWithdraw, isPaidElsewhere } from '../../format/payments.js';
+import { isPaidElsewhere } from '../../format/payments.js';
 import { orderName } from '../../format/words.js';
 import { Notice } from '../ops/parts.js';
 import { hasLostGoods } from './changeable-pieces.js';
 import { FormDialog } from './form-dialog.js';
 import { RecordRepayment, WithdrawPayment } from './money-actions.js';
+import { canWithdraw } from './withdrawal.js';
 
 interface CaseWords {
   readonly title: string;

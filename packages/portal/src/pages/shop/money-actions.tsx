@@ -13,15 +13,7 @@ import {
 } from '../../api/shop.js';
 import { ConfirmDialog, type OpenerProps } from '../../components/dialog.js';
 import { findRepayment, isOnCredit, refundableOf, showMoney } from '../../format/money.js';
-import {
-  hasChargeback,
-  isManual,
-  isPaidElsewhere,
-  moneyToWithdraw,
-  refundMoney,
-  repaymentRefundAdvice,
-  withdrawalText,
-} from '../../format/payments.js';
+import { hasChargeback, isManual, isPaidElsewhere, refundMoney, repaymentRefundAdvice } from '../../format/payments.js';
 import { priceProblem, readAmount } from '../../format/typed-numbers.js';
 import { orderName, sentence } from '../../format/words.js';
 import type { OrderProps } from '../order-view.js';
@@ -30,6 +22,7 @@ import { type Field, FormDialog, noteField, required, useAsOpened, withNote } fr
 import { openRefundWarning, reducedInvoiceOf } from './refund-suggestion.js';
 import { WithdrawSurplus } from './surplus-actions.js';
 import { refundOutcome } from './words.js';
+import { moneyToWithdraw, withdrawalText } from './withdrawal.js';
 
 interface PaymentProps extends OrderProps, OpenerProps {
   readonly payment: PaymentResponse;

@@ -138,7 +138,7 @@ const FilterFields = (): ReactNode => {
           { value: openReturn, label: 'Open return' },
         ]}
         value={status}
-        flex="1 1 130px"
+        flex="1 1 170px"
         onChange={({ currentTarget }) => choose({ status: currentTarget.value, ...(open && { payment: '' }) })}
       />
       <NativeSelect
@@ -177,7 +177,9 @@ const OrderTable = ({ orders }: { readonly orders: readonly OrderResponse[] }): 
         <Table.Thead>
           <Table.Tr>
             {(isNarrow ? ['Order'] : ['Order', 'Customer', 'Placed', 'Status', 'Payment']).map((title) => (
-              <Table.Th key={title}>{title}</Table.Th>
+              <Table.Th key={title} {...(title === 'Placed' && { visibleFrom: 'md' })}>
+                {title}
+              </Table.Th>
             ))}
             <Table.Th ta="right">Amount</Table.Th>
           </Table.Tr>
@@ -218,7 +220,7 @@ const WideRow = ({ order, status, payment }: RowProps): ReactNode => (
       <Small>{order.shippingAddress?.company ?? order.billingAddress?.company}</Small>
       {order.customer?.email !== customerName(order) && <Small>{order.customer?.email}</Small>}
     </Table.Td>
-    <Table.Td c="dimmed" style={{ whiteSpace: 'nowrap' }}>
+    <Table.Td visibleFrom="md" c="dimmed" style={{ whiteSpace: 'nowrap' }}>
       {dateAndTime(order.createdAt)}
     </Table.Td>
     <Table.Td>
@@ -237,8 +239,7 @@ const NarrowRow = ({ order, status, payment }: RowProps): ReactNode => (
       <Text size="sm" truncate>
         <OrderLink id={order.id} /> {customerName(order)}
       </Text>
-      {order.reference && <Small>{order.reference}</Small>}
-      <Small>{dateAndTime(order.createdAt)}</Small>
+      <Small>{[order.reference, dateAndTime(order.createdAt)].filter(Boolean).join(' · ')}</Small>
       <Group gap={6} mt={6} wrap="nowrap">
         <StatusBadge badge={status} />
         <StatusBadge badge={payment} />

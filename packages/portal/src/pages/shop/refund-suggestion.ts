@@ -70,10 +70,11 @@ export const otherRefundsOf = (
     const others = refunds.filter(
       ({ status, reason, surplus }) => status === 'succeeded' && !surplus && !reason.startsWith('items_'),
     );
-    return formatMoney({ minor: others.reduce((total, { amount }) => total + minorOf(amount), 0), currency });
+    const wentBack = others.reduce((total, { amount }) => total + minorOf(amount), 0);
+    return formatMoney({ minor: Math.max(0, wentBack - minorOf(payment?.repaid)), currency });
   }
   const forPieces = sumRefundsForPieces(order);
-  const other = minorOf(payment?.refunded) - forPieces;
+  const other = netRefundedOf(order) - forPieces;
   const isRounding = forPieces > 0 && other < refundStepOf(currency);
   return formatMoney({ minor: isRounding ? 0 : other, currency });
 };
@@ -104,9 +105,13 @@ export const hasOtherRefund = (order: OrderResponse): boolean => {
 
 /** Whether refunds, paid or not, take all that the customer was charged. A free order is meant to be free, so it does not count. */
 export const isNothingPaid = (order: OrderResponse): boolean => {
-  const refunded = Math.max(sumRefundsForPieces(order), parseMoney(order.payment?.refunded ?? 0, order.currency).minor);
+  const refunded = Math.max(sumRefundsForPieces(order), netRefundedOf(order));
   return refunded > 0 && refunded >= chargeOf(order);
 };
+
+/** A chargeback does not count once the customer has paid it again. */
+const netRefundedOf = ({ payment, currency }: Pick<OrderResponse, 'payment' | 'currency'>): number =>
+  Math.max(0, parseMoney(payment?.refunded ?? 0, currency).minor - parseMoney(payment?.repaid ?? 0, currency).minor);
 
 const chargeOf = ({ amount, discount, currency }: OrderResponse): number =>
   parseMoney(lessVoucher(amount, discount, currency), currency).minor;

@@ -5,6 +5,7 @@ import {
   chargedBack,
   disputed,
   onCredit,
+  paidAgain,
   partlyChargedBack,
   partlyRefunded,
   paymentStatuses,
@@ -32,6 +33,7 @@ export const orderPaymentBadge = (
   if (!payment) return { text: 'Not known yet', tone: 'neutral' };
   if (payment.onCredit) return status === 'cancelled' ? paymentStatuses.voided : onCredit;
   if (payment.disputed) return disputed;
+  if (payment.repaid) return payment.status === 'refunded' ? paymentStatuses.refunded : paidAgain;
   if (payment.ledger) return payment.status === 'refunded' ? chargedBack : partlyChargedBack;
   // The status stays `refunded` when a lost dispute is won later, although the money is back.
   if (payment.status === 'refunded' && isZero(payment.refunded)) return paymentStatuses.confirmed;
