@@ -4,6 +4,8 @@ import { eventStoreModule } from '@ordermill/event-store-core';
 import { eraseEvents } from '@ordermill/event-store-core/operations';
 import type { Database } from '@ordermill/eventing/event-sourcing';
 import { openTestDatabase } from '@ordermill/eventing/testing';
+import { paymentModule } from '@ordermill/payment-core';
+import { paymentData } from '@ordermill/payment-core/operations';
 import { expect } from 'chai';
 import { eraseIn } from '../src/shop/erasure-sql.js';
 
@@ -110,5 +112,26 @@ describe('Erasure in the schema eventing', () => {
     expect(await database.query({ text: `select body from eventing.answers where id = 'lines'` })).to.deep.equal([
       { body: `${erased}\n${erased}` },
     ]);
+  });
+});
+
+describe('Erasure of a failed debit', () => {
+  it('reaches the words of the provider, even if an earlier release has removed their streams from the stored list', async () => {
+    const { database, unitOfWork } = await openTestDatabase(paymentModule);
+    const operated = new ServiceDatabase('payment', database.url);
+    try {
+      const orderId = randomUUID();
+      const data = { userId: 'ada', amount: '20.00', currency: 'EUR', providerReason: 'Ada has no funds', expiresAt: null };
+      const event = { type: 'payment.processing-failed', time: new Date().toISOString(), actor: 'payment', data };
+      await unitOfWork.run(async (tx) =>
+        unitOfWork.append(tx, await unitOfWork.stream(tx, `failure-${orderId}`), orderId, [event]),
+      );
+      await eraseIn(operated, { userId: 'ada', pseudonym: 'erased-1', ids: [orderId] }, paymentData);
+      expect(await database.query({ text: 'select data from eventing.event_log' })).to.deep.equal([
+        { data: { ...data, userId: 'erased-1', providerReason: null } },
+      ]);
+    } finally {
+      await Promise.all([database.close(), operated.close()]);
+    }
   });
 });

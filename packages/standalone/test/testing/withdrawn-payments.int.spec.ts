@@ -6,6 +6,16 @@ import {
   paymentCaseList,
   paymentTotalList,
 } from '@ordermill/contracts';
+import {
+  PaymentGateway,
+  paymentModule,
+  type PaymentPages,
+  PaymentProviders,
+  type RefundOutcome,
+  type ReportedDispute,
+  SyncPayment,
+} from '@ordermill/payment-core';
+import { extendService } from '@ordermill/service-kit';
 import { expect } from 'chai';
 import { startTestShop, type TestShop } from '../../src/testing/index.js';
 
@@ -15,10 +25,35 @@ const dayFromNow = (days: number): string => new Date(Date.now() + days * dayMs)
 const theseDays = `from=${dayFromNow(-1)}&to=${dayFromNow(9)}`;
 const mug = [{ line: 0, quantity: 1 }];
 
+/** Debits each order at once. The id of the order also names its charge. */
+class DebitGateway extends PaymentGateway {
+  readonly disputes = new Map<string, ReportedDispute[]>();
+
+  override readonly pages: PaymentPages = {
+    open: async ({ orderId, amount, currency }) => ({ status: 'paid', capture: { reference: orderId, amount, currency } }),
+    read: async () => expect.fail('A paid page is not read'),
+    close: async () => expect.fail('A paid page is not closed'),
+  };
+
+  override async refund(): Promise<RefundOutcome> {
+    return expect.fail('The provider has no money to refund');
+  }
+
+  override async report({ reference }: { readonly reference: string }) {
+    return { refunds: [], disputes: this.disputes.get(reference) ?? [] };
+  }
+}
+
 describe('A transfer that was recorded on the wrong order', () => {
+  const bank = new DebitGateway();
+  const withBank = extendService(paymentModule, {
+    wire: ({ value }) => value(PaymentProviders, { list: [{ name: 'bank', label: 'Bank', gateway: bank }] }),
+  });
   let shop: TestShop;
 
-  before(async () => (shop = await startTestShop({ env: { FULFILMENT: 'manual', PAYMENT_POLICY: 'card' } })));
+  before(
+    async () => (shop = await startTestShop({ services: [withBank], env: { FULFILMENT: 'manual', PAYMENT_POLICY: 'card' } })),
+  );
   after(() => shop.stop());
 
   const read = async (path: string): Promise<unknown> => (await shop.fetch(`/api/${path}`, admin)).json();
@@ -41,7 +76,7 @@ describe('A transfer that was recorded on the wrong order', () => {
       .parse(await read('payments/cases'))
       .data.filter(({ orderId }) => orderId === id)
       .map(({ kind, reason, amount }) => `${kind} ${reason} ${amount}`);
-  const recorded = async (currency = 'EUR'): Promise<string> => {
+  const place = async (currency = 'EUR'): Promise<string> => {
     const items = [
       { name: 'Mug', price: '30.00' },
       { name: 'Teapot', price: '70.00' },
@@ -49,6 +84,10 @@ describe('A transfer that was recorded on the wrong order', () => {
     const placed = await shop.fetch('/api/orders', { ...admin, json: { items, currency, customer: { id: 'ada' } } });
     const { id } = orderResponse.parse(await placed.json());
     await shop.idle();
+    return id;
+  };
+  const recorded = async (currency?: string): Promise<string> => {
+    const id = await place(currency);
     expect(await record(id)).to.equal(200);
     return id;
   };
@@ -124,6 +163,15 @@ describe('A transfer that was recorded on the wrong order', () => {
     expect((await ledgerOf(id)).slice(2)).to.deep.equal(['payment 70.00 transfer 1']);
   });
 
+  it('leaves a case while less than the kept goods cost is recorded in its place', async () => {
+    const id = await recorded();
+    await withdraw(id);
+    await post(`orders/${id}/cancellations`, { lines: mug, refund: '0' });
+    await record(id, { amount: '7.00' });
+    expect(await casesOf(id)).to.deep.equal(['payment unbalanced 63.00']);
+    expect([await withdraw(id), await record(id, { amount: '70.00' }), await casesOf(id)]).to.deep.equal([200, 200, []]);
+  });
+
   it('is not brought back by a program that repeats itself, and a late repeat withdraws no newer transfer', async () => {
     const id = await recorded();
     expect(await post(`payments/${id}/confirm/withdraw`, { attempt: 1 })).to.equal(200);
@@ -134,6 +182,47 @@ describe('A transfer that was recorded on the wrong order', () => {
     expect(await post(`payments/${id}/confirm/withdraw`, { attempt: 1 })).to.equal(200);
     expect(await post(`payments/${id}/confirm/withdraw`, { attempt: 3 })).to.equal('payment_not_withdrawable');
     expect((await ledgerOf(id)).slice(2)).to.deep.equal(['payment 100.00 transfer 2']);
+  });
+
+  it('reopens the case of a returned debit, until the right transfer ends it and pays for a return', async () => {
+    const id = await place();
+    await post(`payments/${id}/checkout`, { provider: 'bank' });
+    await post(`orders/${id}/send`);
+    await post(`orders/${id}/deliver`);
+    bank.disputes.set(id, [{ id: 'du_1', amount: '100.00', status: 'lost', reason: 'insufficient_funds' }]);
+    await shop.get(paymentModule, SyncPayment).execute({ orderId: id, provider: 'bank' });
+    await shop.idle();
+    const before = shop.events().length;
+
+    expect([await record(id), await withdraw(id)]).to.deep.equal([200, 200]);
+    expect(await casesOf(id)).to.deep.equal(['dispute dispute_lost 100.00']);
+    expect(await read(`payments/${id}`)).to.include({ status: 'refunded', repayable: '100.00' });
+    expect((await orderOf(id)).payment)
+      .to.include({ status: 'refunded' })
+      .and.not.have.property('withdrawn');
+
+    await record(id, { reference: 'transfer 2' });
+    expect(await casesOf(id)).to.deep.equal([]);
+    expect((await orderOf(id)).payment).to.include({ status: 'confirmed' });
+    expect(
+      shop
+        .events()
+        .slice(before)
+        .map(({ type }) => type),
+    ).to.deep.equal(['payment.confirmed', 'payment.confirmation-withdrawn', 'payment.confirmed']);
+    expect((await ledgerOf(id)).slice(1)).to.deep.equal([
+      'chargeback -100.00 at the gateway',
+      'payment 100.00 transfer 1',
+      'payment_reversal -100.00 transfer 1',
+      'payment 100.00 transfer 2',
+    ]);
+
+    expect([await post(`orders/${id}/returns`, { lines: mug }), await post(`orders/${id}/returns/1/receive`)]).to.deep.equal([
+      201, 200,
+    ]);
+    expect(await casesOf(id)).to.deep.equal(['refund manual_refund 30.00']);
+    expect(await orderOf(id)).to.nested.include({ 'returns[0].refund': '30.00' });
+    expect(await read(`payments/${id}`)).to.include({ refundable: '70.00' });
   });
 
   it('is never refunded', async () => {
