@@ -23,6 +23,8 @@ export default defineConfig({
         codeSplitting: {
           groups: [
             { name: 'base', tags: ['$initial'] },
+            // Other pages use it too, and would otherwise load the whole next group.
+            { name: 'copy-button', test: /copy-button\.tsx$/ },
             { name: 'order', test: /pages[\\/]order-(view|details|payment)\.tsx$/ },
           ],
         },
