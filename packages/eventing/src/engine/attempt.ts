@@ -1,10 +1,10 @@
 import { DatabaseUnavailable } from '../core/database-client.js';
 import { contextOf, type ErrorContext } from '../core/errors.js';
 import type { CloudEvent } from '../core/event.js';
+import type { Message } from '../core/ports.js';
 import { type RunningSpan, startHandlingSpan } from '../core/tracing.js';
 import { type Deadline, isLate } from './deadline.js';
 import type { Permit } from './rate-limiter.js';
-import type { ReserveNext } from './tasks.js';
 import type { Watchdog } from './watchdog.js';
 
 /** A handler has run for longer than `timeoutMs`. */
@@ -23,6 +23,11 @@ export interface AttemptOptions {
   /** If present, messages can be postponed. `extend` pauses the consumer, and never rejects. */
   readonly pause?: { readonly isPaused: boolean; extend(ms: number): Promise<void> } | undefined;
 }
+
+export type MessageTest = (message: Message, event: CloudEvent) => boolean;
+
+/** Keeps the event that is first in line for the caller's slot, if both that event and the slot's present one pass the test. */
+export type ReserveNext = (test: MessageTest) => CloudEvent | undefined;
 
 /** One attempt to handle an event or a batch. Its timeout only runs while a handler does, not during the library's own steps. */
 export class Attempt {

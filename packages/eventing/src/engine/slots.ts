@@ -1,6 +1,7 @@
 import type { CloudEvent } from '../core/event.js';
 import { groupOf } from '../core/extensions.js';
 import { type Processor, release } from '../core/ports.js';
+import type { MessageTest } from './attempt.js';
 import { ByteBudget, smallBytes } from './byte-budget.js';
 import { isLate } from './deadline.js';
 import type { Load, Prefetch } from './prefetch.js';
@@ -267,13 +268,13 @@ export class Slots implements Load {
     }
   }
 
-  private reserveNext(taken: Taken, present: DecodedTask, test: (task: DecodedTask) => boolean): CloudEvent | undefined {
+  private reserveNext(taken: Taken, present: DecodedTask, test: MessageTest): CloudEvent | undefined {
     const { timers, events } = this.ready;
     const [subject] = events;
     if (subject === undefined || timers.length > 0 || this.isSaturated || this.reserved.has(taken)) return undefined;
     const next = this.subjects.get(subject)?.[0];
     if (!next?.decoded || next.wasReserved || next.task.work !== present.task.work) return undefined;
-    if (!test(present) || !test(next.decoded)) return undefined;
+    if (!test(present.task.message, present.event) || !test(next.task.message, next.decoded.event)) return undefined;
 
     events.shift();
     next.wasReserved = true;

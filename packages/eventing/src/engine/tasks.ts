@@ -1,6 +1,6 @@
 import type { CloudEvent } from '../core/event.js';
 import type { Failure, Message, Outcome } from '../core/ports.js';
-import type { Attempt } from './attempt.js';
+import type { Attempt, ReserveNext } from './attempt.js';
 import type { Deadline } from './deadline.js';
 
 /** The maximum total size of the messages in a batch. A single message may be larger. */
@@ -44,6 +44,3 @@ export interface DecodedTask {
   /** Present if the event has a slot to itself. */
   reserveNext?: ReserveNext;
 }
-
-/** Keeps the event that is first in line for the caller's slot, if both that event and the slot's present one pass the test. */
-export type ReserveNext = (test: (task: DecodedTask) => boolean) => CloudEvent | undefined;

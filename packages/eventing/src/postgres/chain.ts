@@ -1,8 +1,7 @@
 import type { CombinedCommits, OpenedTransaction } from '../core/combined-commits.js';
 import type { Statement } from '../core/database-client.js';
 import { type CloudEvent, timerSource } from '../core/event.js';
-import type { Attempt } from '../engine/attempt.js';
-import type { DecodedTask } from '../engine/tasks.js';
+import type { Attempt, MessageTest } from '../engine/attempt.js';
 
 // Under a backlog, the COMMIT of one event is sent together with the BEGIN and the inbox record of the next, which saves one round trip in three.
 // They remain two transactions, and the second handler starts only after the first has committed.
@@ -41,7 +40,7 @@ export const chooseNextEvent = <Tx>({ attempt, commits, tx, isContended }: Commi
 };
 
 /** Other messages have steps before their transaction, or begin it with another statement. */
-const isFirstDelivery = ({ task: { message }, event }: DecodedTask): boolean =>
+const isFirstDelivery: MessageTest = (message, event) =>
   !message.redelivered && message.failedDeliveries === 0 && !message.postponed && event.source !== timerSource;
 
 /** Passes an opened transaction from the attempt that has committed to the one that follows it. */
