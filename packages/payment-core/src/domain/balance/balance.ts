@@ -96,10 +96,11 @@ const dueForDisputes = (payment: StoredPayment): number =>
  * claims ask for 15, then 75 should arrive. The result is 25 if a payment page still takes 100, and -70 if an admin records 5.
  */
 const paidBeyondKeptGoods = (payment: StoredPayment): number => {
-  const { amount, waived, receipt, claims = [] } = payment;
+  const { amount, waived, receipt, paymentMode, claims = [] } = payment;
   const withPrice = claims.filter(({ kept }) => kept !== undefined);
   // An admin may have taken items off the amount whose price an earlier release did not store.
-  const lacksPrice = receipt !== null && claims.some((claim) => claim.kept === undefined && Number(claim.amount) === 0);
+  const maybeUnpaid = paymentMode === 'auto' ? claims : claims.filter(({ awaitsMoney }) => awaitsMoney);
+  const lacksPrice = receipt !== null && maybeUnpaid.some((claim) => claim.kept === undefined && Number(claim.amount) === 0);
   if (withPrice.length === 0 || lacksPrice) return 0;
 
   // Claims can arrive out of order, but the price only falls, so the lowest is the newest.

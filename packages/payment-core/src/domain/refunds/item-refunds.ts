@@ -24,7 +24,8 @@ export const refundItems = (payment: StoredPayment, request: ItemRefund, metadat
   const { reason, number, amount, covered, kept } = request;
   if (claims.some((claim) => claim.reason === reason && claim.number === number)) return [];
   // Items can leave an unpaid order only on credit or after a withdrawal, and the order may not know yet that it was paid since.
-  const mayHaveBeenUnpaid = isOnCredit(payment) || payment.receipt !== null || payment.withdrawnReceipts !== undefined;
+  const isPaidInvoice = payment.paymentMode === 'auto' && payment.receipt !== null;
+  const mayHaveBeenUnpaid = isOnCredit(payment) || isPaidInvoice || payment.withdrawnReceipts !== undefined;
   // A lost dispute would lower `kept` too.
   const needsPrice = kept !== undefined && mayHaveBeenUnpaid && !payment.disputes?.length;
   const data = { reason, number, amount, ...(covered !== undefined && { covered }), ...(needsPrice && { kept }) };
