@@ -1,7 +1,7 @@
 import type { Pool, PoolClient } from 'pg';
 import type { CommitPlan, LastStep } from '../core/combined-commits.js';
 import type { Statement } from '../core/database-client.js';
-import { rolledBack } from './failures.js';
+import { rolledBack, spoilsConnection } from './failures.js';
 import { beginStatement, PgPlans, sendAll } from './pg-plans.js';
 import { PgSession } from './pg-session.js';
 
@@ -11,6 +11,7 @@ const commitStatement: Statement = { text: 'commit' };
 export const canCombine = (client: PoolClient): boolean => {
   const session = PgSession.of(client);
   const isIntact = session?.status === 'T' && session.isAnswered && !session.hasRollback && !session.isRolledBack;
+  // A pooler is no obstacle. `isDirect` stays undefined only if the client cannot send several statements as one query.
   return isIntact && PgPlans.of(client)?.isDirect !== undefined;
 };
 
@@ -57,10 +58,11 @@ const commitAlone = async (session: PgSession): Promise<void> => {
  * PostgreSQL skips whatever follows a failure, so the commands that it has completed tell whose failure it was.
  */
 const commitWith = async (
-  { client }: PgSession,
+  session: PgSession,
   lastStep: LastStep | undefined,
   after: readonly Statement[],
 ): Promise<never[] | undefined> => {
+  const { client } = session;
   const before = lastStep?.statements ?? [];
   const completed: string[] = [];
   const note = ({ text }: { readonly text: string }): void => {
@@ -73,7 +75,9 @@ const commitWith = async (
     return rows;
   } catch (error) {
     if (completed.includes('COMMIT')) return undefined;
-    throw lastStep && completed.length < before.length ? lastStep.explain(error) : error;
+    if (!lastStep || completed.length >= before.length) throw error;
+    if (spoilsConnection(error)) session.close();
+    throw lastStep.explain(error);
   } finally {
     client.connection.off('commandComplete', note);
   }

@@ -100,8 +100,8 @@ export class PgPlans {
   /**
    * Resolves with the rows of `statement`. If one of `before` fails, PostgreSQL skips the rest.
    *
-   * A tracer can replace any query with an ordinary one that has the same text and values, and may do so only now and then. So these are those
-   * of the first statement that must run, and the others follow one by one if the query was replaced.
+   * A tracer can replace any query with an ordinary one that has the same text and values, and may do so only now and then. So the query
+   * shows only the first statement that must run. If it was replaced, the other statements follow one by one.
    */
   async send(client: Pick<Client, 'query'>, statement: Statement, before: readonly Statement[] = []): Promise<never[]> {
     // In pipeline mode, a statement is sent before the answer to a DISCARD has arrived.

@@ -68,6 +68,7 @@ const transact = async <Result>(
     await session.recover(error);
     throw error;
   } finally {
+    // If the next transaction is open, it takes over the connection.
     if (nextRows) plan.next?.onOpened({ tx: client, rows: nextRows, discard: () => session.rollBack().then(release) });
     else release();
   }

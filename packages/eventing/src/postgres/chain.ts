@@ -26,7 +26,7 @@ interface Committing<Tx> {
   readonly attempt: Attempt;
   readonly commits: CombinedCommits<Tx>;
   readonly tx: Tx;
-  /** Whether other attempts wait for a free transaction. */
+  /** Whether something must go before the next event, such as an attempt that waits for a free transaction. */
   readonly isContended: boolean;
 }
 

@@ -73,10 +73,10 @@ export const explainLock = (cause: unknown): never => {
 };
 
 /**
- * SQL: the role and the id of the transaction, and its time limit in $1. After `timeoutMs`, the library ends the transaction. Where it cannot, because
+ * SQL: the role and the ids of the transaction, and its time limit in $1. After `timeoutMs`, the library ends the transaction. Where it cannot, because
  * the pool is full or the instance is cut off, PostgreSQL does so a little later, and frees its locks. Limits that the service has set stay.
  */
-const transactionColumns = `current_setting('role') as role, pg_current_xact_id()::text as xid, concat(
+const transactionColumns = `current_setting('role') as role, pg_current_xact_id()::text as xid, pg_backend_pid()::text as pid, concat(
   case when $1::text is not null and current_setting('statement_timeout') = '0' then set_config('statement_timeout', $1::text, true) end,
   case when $1::text is not null and current_setting('idle_in_transaction_session_timeout') = '0'
     then set_config('idle_in_transaction_session_timeout', $1::text, true) end) as limits`;

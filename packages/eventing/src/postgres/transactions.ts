@@ -1,4 +1,3 @@
-import { randomUUID } from 'node:crypto';
 import { withDeadline } from '../core/background.js';
 import {
   type CombinedCommits,
@@ -28,13 +27,14 @@ import {
 } from '../core/database-client.js';
 import { isError } from '../core/realms.js';
 import type { Attempt } from '../engine/attempt.js';
+import { addTag, type Backend, cancelBackend, newTag, terminateBackend } from './backends.js';
 import { chooseNextEvent, type FirstStatements, Handover } from './chain.js';
 
 /** The steps of a transaction in which a handler runs. */
 export interface HandlerTransaction<Tx> {
   /** For the library only. */
   readonly tx: Tx;
-  /** Runs a statement of eventing. A column `xid` of its result must be the id of the transaction. */
+  /** Runs a statement of eventing. Columns `xid` and `pid` of its result must be the ids of the transaction and its server process. */
   query<Row extends object>(statement: Statement): Promise<Row[]>;
   /** Runs the handler. Its `tx` ends when it has returned, thrown or been abandoned. */
   call<Result>(handler: (tx: Tx) => Result | PromiseLike<Result>): Promise<Result>;
@@ -64,8 +64,8 @@ export class Transactions<Tx> {
   private readonly free: string[];
   private readonly open = new Set<WatchedTransaction<Tx>>();
   private readonly waiting: ((tag: string) => void)[] = [];
-  /** Statements that end transactions which were abandoned or lost, and could not be ended at once. The server may still hold their locks. */
-  private readonly unended: Statement[] = [];
+  /** Transactions that were abandoned or lost, and could not be ended at once. The server may still hold their locks. */
+  private readonly unended: Backend[] = [];
   private readonly handover = new Handover<Tx>();
 
   constructor(
@@ -88,7 +88,7 @@ export class Transactions<Tx> {
     this.open.add(transaction);
     try {
       attempt.check();
-      if (this.unended.length > 0) await this.endUnended();
+      if (this.unended.length > 0) await this.endUnended(attempt);
       if (first) {
         transaction.plan.opened = this.handover.take(first.own);
         transaction.planNext = (nextTag) => this.planNext(transaction, attempt, first, nextTag);
@@ -110,18 +110,19 @@ export class Transactions<Tx> {
   }
 
   private planNext(
-    { commits, tx, xid }: WatchedTransaction<Tx>,
+    { commits, tx, xid, pid }: WatchedTransaction<Tx>,
     attempt: Attempt,
     first: FirstStatements,
     tag: string,
   ): NextTransaction<Tx> | undefined {
-    const event = commits && chooseNextEvent({ attempt, commits, tx, isContended: this.waiting.length > 0 });
+    const isContended = this.waiting.length > 0 || this.unended.length > 0;
+    const event = commits && chooseNextEvent({ attempt, commits, tx, isContended });
     if (!event) return undefined;
     const statement = first.buildFor(event);
     return {
       statement: addTag(tag, statement),
       onOpened: (opened) => this.handover.offer(statement, opened),
-      onLost: () => this.endLost(xid, tag),
+      onLost: () => this.endLost({ xid, pid, tag }, attempt),
     };
   }
 
@@ -180,14 +181,18 @@ export class Transactions<Tx> {
       this.onError(silence, attempt);
       return silence;
     }
-    if (phase === 'before' && isConnectionError(error)) this.endLost(transaction.xid, transaction.retireTag());
+    if (phase === 'before' && isConnectionError(error)) {
+      transaction.isTagRetired = true;
+      this.endLost(transaction.backend, attempt);
+    }
     if (phase === 'before') return asOutage(error);
     if (!transaction.hasHandler && !isOfHook(error)) return asOutage(error);
     const cause = failure ? failure.error : error;
     // A client with a timeout for statements gives up on a connection that still works for the handler.
     const isSlowStatement = wasBusy && /timeout/i.test(messageOf(loss));
     const isLost = phase === 'commit' ? isLostAtCommit(cause) : loss !== undefined && !silence && !isSlowStatement;
-    if (isLost && phase === 'commit' && !transaction.plan.next) this.endLost(transaction.xid, null);
+    // A chained commit reports its loss through `onLost`, which knows the next transaction too.
+    if (isLost && phase === 'commit' && !transaction.plan.next) this.endLost(transaction.backend, attempt);
     const own = isLost ? await this.findLimit(handlerMs, loss ?? cause) : cause;
     if (isLost && !own) return new ConnectionLost(handlerMs, sqlStateOf(cause) ? cause : (loss ?? cause));
     attempt.hasFailedByItself = true;
@@ -214,53 +219,38 @@ export class Transactions<Tx> {
   /** Cancels the running statement, and ends a transaction that then does not roll back. Resolves with whether a statement was running. */
   private async end(transaction: WatchedTransaction<Tx>, attempt: Attempt): Promise<boolean> {
     try {
-      const cancelled = transaction.phase === 'commit' ? [] : await this.database.query(transaction.onServer('cancel'));
+      const cancelled = transaction.phase === 'commit' ? [] : await this.database.query(cancelBackend(transaction.backend));
       if (!transaction.silence) await withDeadline(transaction.ended, rollbackMs, () => undefined);
       // After a closed connection, the client does not know what the server holds.
-      await this.database.query(transaction.onServer('terminate'));
+      await this.database.query(terminateBackend(transaction.backend));
       return cancelled.length > 0;
     } catch (error) {
-      if (this.unended.length < this.limit) this.unended.push(transaction.onServer('terminate'));
+      if (this.unended.length < this.limit) this.unended.push(transaction.backend);
       this.onError(error, attempt);
       return false;
     }
   }
 
-  /**
-   * The server may not know that a connection is gone, and would keep an inbox record locked. The tag finds a transaction whose id has not arrived.
-   * A commit is never interrupted, so `ended` is null while the server is still at work.
-   */
-  private endLost(xid: string, tag: string | null): void {
+  /** The server may not know that a connection is gone, and would keep an inbox record locked. */
+  private endLost(backend: Backend, attempt: Attempt): void {
     if (this.unended.length >= this.limit) return;
-    this.unended.push({
-      text: `select case when not (${isRunning}) then pg_terminate_backend(pid) end as ended from pg_catalog.pg_stat_activity
-             where state <> 'idle' and pid <> pg_backend_pid()
-               and (strpos(query, $1::text) > 0 or backend_xid::text::bigint = $2::text::bigint % 4294967296)`,
-      values: [tag, xid],
-    });
-    void this.endUnended();
+    this.unended.push(backend);
+    void this.endUnended(attempt);
   }
 
-  /** Never rejects. What it cannot end now is tried again before the next transaction. */
-  private async endUnended(): Promise<void> {
-    for (const statement of this.unended.splice(0)) {
-      const rows = await this.database.query<{ ended: boolean | null }>(statement).catch(() => undefined);
-      if (!rows || rows.some(({ ended }) => ended === null)) this.unended.push(statement);
+  /** Never rejects. What it cannot end now is tried again before the next transaction, unless its role may not do so. */
+  private async endUnended(attempt: Attempt): Promise<void> {
+    for (const backend of this.unended.splice(0)) {
+      try {
+        const rows = await this.database.query<{ ended: boolean | null }>(terminateBackend(backend));
+        if (rows.some(({ ended }) => ended === null)) this.unended.push(backend);
+      } catch (error) {
+        if (sqlStateOf(error) === insufficientPrivilege) this.onError(error, attempt);
+        else this.unended.push(backend);
+      }
     }
   }
 }
-
-/** A comment by which `pg_stat_activity` shows the connection of a statement. */
-const newTag = (): string => `/* eventing ${randomUUID()} */`;
-
-const addTag = (tag: string, { name, text, values = [] }: Statement): Statement => ({
-  planKey: name && `marked-${name}`,
-  text: `${tag} ${text}`,
-  values,
-});
-
-/** SQL: a row of `pg_stat_activity` runs a statement, and does not wait for its client. */
-const isRunning = `state = 'active' and wait_event_type is distinct from 'Client'`;
 
 /**
  * A tag for each `tx` that is not in a transaction now. With `pg`, a `tx` is a connection, which can keep the plan of a tagged statement only
@@ -269,6 +259,7 @@ const isRunning = `state = 'active' and wait_event_type is distinct from 'Client
 const ownTags = new WeakMap<object, string>();
 
 const inFailedTransaction = '25P02';
+const insufficientPrivilege = '42501';
 
 interface TransactionStatus {
   readonly status: 'in progress' | 'committed' | 'aborted' | null;
@@ -317,9 +308,10 @@ const selectOne: Statement = { text: 'select 1 as one' };
 /** A transaction with a deadline for the steps before its handler, and another for those after it. */
 class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
   tx!: Tx;
-  /** In `begin` and `commit`, the client is at work. In `before` and `after`, the library is. */
+  /** In `begin` and `commit`, the client is at work. In `before` and `after`, the library is. `commit` includes `plan.lastStep`. */
   phase: 'begin' | 'before' | 'handler' | 'after' | 'commit' = 'before';
   xid = '0';
+  pid = '0';
   /** Whether a handler was called. */
   hasHandler = false;
   /** What the work resolved with. */
@@ -333,6 +325,7 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
   loss: unknown;
   silence: Error | undefined;
   isGivenUp = false;
+  /** No later transaction may get the tag, because a search for this one would find it. */
   isTagRetired = false;
   /** Resolves when the client has committed or rolled back. */
   ended: Promise<void> = Promise.resolve();
@@ -385,9 +378,10 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
   }
 
   async query<Row extends object>(statement: Statement): Promise<Row[]> {
-    const rows = await this.send<Row & { xid?: string }>(statement);
+    const rows = await this.send<Row & { xid?: string; pid?: string }>(statement);
     if (this.isGivenUp) throw noAnswer();
     this.xid = rows[0]?.xid ?? this.xid;
+    this.pid = rows[0]?.pid ?? this.pid;
     return rows;
   }
 
@@ -444,27 +438,14 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
     this.probing ??= this.findLoss().then(() => (this.probing = undefined));
   }
 
-  /** Returns the tag, which no later transaction may have, so that a search for it finds only this one. */
-  retireTag(): string {
-    this.isTagRetired = true;
-    return this.tag;
-  }
-
-  /** PostgreSQL keeps the locks of a silent connection. A commit is never interrupted. */
-  onServer(action: 'cancel' | 'terminate'): Statement {
-    return {
-      text: `select pg_${action}_backend(pid) as ended from pg_catalog.pg_stat_activity
-             where state <> 'idle' and pid <> pg_backend_pid()
-               and (strpos(query, $1::text) > 0 or backend_xid::text::bigint = $2::text::bigint % 4294967296)
-               and ${action === 'cancel' ? '' : 'not'} (${isRunning})`,
-      // The connection may have begun another transaction with this tag.
-      values: [this.xid === '0' ? this.tag : null, this.xid],
-    };
+  get backend(): Backend {
+    // Once the id is known, the connection may have begun another transaction with this tag.
+    return { xid: this.xid, pid: this.pid, tag: this.xid === '0' ? this.tag : null };
   }
 
   private send<Row extends object>(statement: Statement): Row[] | Promise<Row[]> {
     const { opened } = this.plan;
-    // The first statement of a chained transaction was answered already.
+    // A chained transaction has begun with this very statement, so the answer is already here.
     if (opened) {
       this.plan.opened = undefined;
       return opened.rows;

@@ -1,8 +1,9 @@
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
-import type pg from 'pg';
+import pg from 'pg';
 import { fromPg } from '../../src/clients/pg.js';
 import { type DatabaseClient, PermanentError } from '../../src/index.js';
+import { terminateBackend } from '../../src/postgres/backends.js';
 import { publish, untilOneWaits, withServices } from '../jobs/support.js';
 import { countOf, gate, type Services, textOf, writeEffect } from '../support/services.js';
 
@@ -153,6 +154,43 @@ describe('A COMMIT that begins the next transaction', () => {
       expect(await services.effects()).to.deep.equal(['a']);
       expect(await countOf(services, 'inbox')).to.equal(1);
     }),
+  );
+
+  it(
+    'does not blame a tracked job whose result has waited for longer than query_timeout @long',
+    withServices(async (services) => {
+      const pool = new pg.Pool({ connectionString: services.url, query_timeout: 2_000 });
+      const shop = services.open({ database: fromPg(pool) });
+      const attempts: number[] = [];
+      await services.pool.query(`
+        create sequence results;
+        create function stall() returns trigger language plpgsql as $$
+          begin
+            if nextval('public.results') = 1 then perform pg_sleep(2.5); raise 'too late'; end if;
+            return new;
+          end $$;
+        create trigger stall before insert on eventing.job_results for each row execute function stall()`);
+      shop.consumer('work', { trackJobs: true }).on('thing.made', (event, tx, { attempt }) => {
+        attempts.push(attempt);
+        return writeEffect(event, tx).then(() => undefined);
+      });
+      await shop.start();
+      await publish(services, shop, ['a']);
+      expect(await services.effects(1)).to.deep.equal(['a']);
+      await shop.stop();
+      await pool.end();
+      expect(attempts).to.deep.equal([1, 1]);
+    }),
+  );
+
+  it(
+    'ends a lost transaction only in the server process that had it',
+    withServices(({ database }) =>
+      database.transaction(async (tx) => {
+        const { rows } = await tx.query<{ xid: string }>('select pg_current_xact_id()::text as xid');
+        expect(await database.query(terminateBackend({ xid: rows[0]?.xid ?? '', pid: '1', tag: null }))).to.deep.equal([]);
+      }),
+    ),
   );
 
   const hooks: Record<string, (pool: pg.Pool) => DatabaseClient<pg.PoolClient>> = {

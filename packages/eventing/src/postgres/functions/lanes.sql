@@ -279,7 +279,8 @@ language sql immutable as $$
 $$;
 
 -- Does what take_turn would do for the lanes that need no decision, because their earlier jobs are gone and their first job can start. One
--- statement for all of them costs a fraction of their visits.
+-- statement for all of them costs a fraction of their visits. The condition of the join selects them, and leaves the other lanes without a job.
+-- A group that has no running job is below any `max_running`.
 --
 -- It looks at no more lanes than the claim wants jobs, so the claim has room left for each lane that it leaves out. Those lanes stay in front,
 -- from `continue_from` on, and the others move to the back in their order.

@@ -1,0 +1,37 @@
+// PostgreSQL keeps the locks of a silent connection. These statements find a handler's transaction from another connection, and end it.
+import { randomUUID } from 'node:crypto';
+import type { Statement } from '../core/database-client.js';
+
+/** Identifies the server process of a transaction. */
+export interface Backend {
+  readonly xid: string;
+  /** After a crash or a failover, another transaction can have the same `xid`. */
+  readonly pid: string;
+  /** Finds a transaction whose first statement was not answered, so that its ids are unknown. */
+  readonly tag: string | null;
+}
+
+/** A comment by which `pg_stat_activity` shows the connection of a statement. */
+export const newTag = (): string => `/* eventing ${randomUUID()} */`;
+
+export const addTag = (tag: string, { name, text, values = [] }: Statement): Statement => ({
+  planKey: name && `marked-${name}`,
+  text: `${tag} ${text}`,
+  values,
+});
+
+const isWanted = `state <> 'idle' and pid <> pg_backend_pid()
+  and (strpos(query, $1::text) > 0 or (backend_xid::text::bigint = $2::text::bigint % 4294967296 and pid = $3::text::integer))`;
+const isRunning = `(state = 'active' and wait_event_type is distinct from 'Client')`;
+
+/** Returns a row if a statement was running. */
+export const cancelBackend = ({ tag, xid, pid }: Backend): Statement => ({
+  text: `select pg_cancel_backend(pid) as ended from pg_catalog.pg_stat_activity where ${isWanted} and ${isRunning}`,
+  values: [tag, xid, pid],
+});
+
+/** A commit is never interrupted, so `ended` is null while the server is still at work. */
+export const terminateBackend = ({ tag, xid, pid }: Backend): Statement => ({
+  text: `select case when not ${isRunning} then pg_terminate_backend(pid) end as ended from pg_catalog.pg_stat_activity where ${isWanted}`,
+  values: [tag, xid, pid],
+});
