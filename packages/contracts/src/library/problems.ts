@@ -101,7 +101,11 @@ export const problems = {
   reference_used: { status: 409, means: 'The order has other money with this reference.' },
   payment_not_withdrawable: { status: 409, means: 'No admin has recorded money for the order, or a payment provider took it.' },
   payment_has_refund: { status: 409, means: 'The payment has a refund, so it can no longer be withdrawn.' },
-  refund_owed: { status: 409, means: 'The refund belongs to a cancellation, a full refund or a surplus payment.' },
+  refund_owed: {
+    status: 409,
+    means:
+      'The refund belongs to a cancellation, a full refund or a surplus payment, or the chargeback that stopped it was repaid.',
+  },
   refund_manual: { status: 409, means: 'The payment gateway never had this money. Return it yourself, and record it as paid.' },
   refund_not_stopped: { status: 409, means: 'The refund is in progress, or has succeeded.' },
   voucher_not_revocable: { status: 409, means: 'The voucher is in use, has expired, or was earned by an order.' },

@@ -317,9 +317,9 @@ export const lostDisputesOf = ({ disputes = [], surplusDisputes = [], refunds }:
   );
 
 /** In minor units: what banks have taken in those disputes, and not returned. */
-export const lostAmountOf = (payment: StoredPayment): number => {
+export const lostAmountOf = (payment: StoredPayment, disputes = lostDisputesOf(payment)): number => {
   // Unlike `parseMoney`, this takes any amount that an earlier release has stored.
-  const lost = lostDisputesOf(payment).reduce((total, { amount, returned }) => total + Number(amount) - Number(returned ?? 0), 0);
+  const lost = disputes.reduce((total, { amount, returned }) => total + Number(amount) - Number(returned ?? 0), 0);
   return Math.round(lost * 10 ** decimalsOf(payment.currency));
 };
 

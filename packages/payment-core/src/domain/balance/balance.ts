@@ -46,8 +46,8 @@ export const balanceOf = ({ received, due, paidBack, unpaid, unpaidRepeats, owed
 
 /** The balances of a payment that are not zero. There is one per currency, because a surplus can be in any currency. */
 export const differencesOf = (payment: StoredPayment): readonly Money[] => {
-  const { refunds, intents, claims, surpluses } = payment;
-  const isOrdinary = refunds.length === 0 && !intents && !claims && !surpluses;
+  const { refunds, intents, claims, surpluses, repayment } = payment;
+  const isOrdinary = refunds.length === 0 && !intents && !claims && !surpluses && !repayment;
   if (isOrdinary) return [];
 
   const currencies = new Set([payment, ...(surpluses ?? [])].map(({ currency }) => currency));
@@ -88,8 +88,14 @@ const surplusAccountOf = (payment: StoredPayment, currency: string): Account => 
  * What a bank takes beyond the payment is the case `paid_twice`. A repayment is due back in any case: the customer has it
  * through the loss, and after a late win it must be refunded.
  */
-const dueForDisputes = (payment: StoredPayment): number =>
-  Math.max(lostAmountOf(payment) - (payment.repayment?.intentsInLoss ?? 0), netRepaymentOf(payment));
+const dueForDisputes = (payment: StoredPayment): number => {
+  const { repayment } = payment;
+  if (!repayment) return lostAmountOf(payment);
+  const netRepayment = netRepaymentOf(payment);
+  // What banks took beyond the payment is left out of `received`. A further dispute can add to it after the repayment.
+  const excess = inMinorUnits(payment, repayment.amount) - netRepayment;
+  return Math.max(lostAmountOf(payment) - Math.max(repayment.intentsInLoss, excess), netRepayment);
+};
 
 /**
  * Items that leave an unpaid order get no refund, so the customer should pay that much less. If an order of 100 keeps items for 60, and

@@ -24,6 +24,7 @@ export const withdrawReceipt = (
   if (attempt !== undefined && attempt !== payment.attempts.length)
     throw conflict('payment_not_withdrawable', `The order was not paid by attempt ${attempt}.`);
   if (payment.repayment) return withdrawRepayment(payment, payment.repayment, metadata);
+  // A withdrawn repayment sets no `withdrawal`, so only its attempt shows that this call is a repeat.
   if (payment.attempts.at(-1)?.withdrawnAt) return [];
   if (receipt === null)
     throw conflict(

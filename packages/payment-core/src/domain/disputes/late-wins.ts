@@ -17,7 +17,7 @@
 // If the order had been cancelled, all 100.00 would be owed after the win. The win neither restores a refund that the
 // loss removed nor resumes one that it stopped: an admin decides.
 import { mayBeCancelledByEarlierLoss } from '../legacy/unrecorded-cancellations.js';
-import { leftOf, type StoredPayment } from '../payment.js';
+import { leftOf, lostAmountOf, lostDisputesOf, type StoredPayment } from '../payment.js';
 import { coveredOf, findDispute, lateWinOf, lossOf, owedOf, withCovered, withLateWin, withOwed } from './stored-disputes.js';
 
 /** The customer gets `unpaid` less than they are due. That is remembered only if a loss is the cause. */
@@ -37,16 +37,16 @@ export const coverByLoss = (payment: StoredPayment, unpaid: number): StoredPayme
 
 /** A part of a loss comes back, while the dispute stays lost. */
 export const regainPart = (payment: StoredPayment, disputeId: string, regained: number): StoredPayment => {
-  const owed = owedOf(payment, disputeId) + customersShareOf(payment, regained);
-  return withOwed(uncover(payment, regained), disputeId, owed);
+  const owed = owedOf(payment, disputeId) + customersShareOf(payment, disputeId, regained);
+  return withOwed(uncover(payment, disputeId, regained), disputeId, owed);
 };
 
 /** A lost dispute is won. `payment` still has the loss among its refunds. */
 export const regainAll = (payment: StoredPayment, disputeId: string, regained: number): StoredPayment => {
-  const newlyOwed = customersShareOf(payment, regained);
+  const newlyOwed = customersShareOf(payment, disputeId, regained);
   const owedForRegainedPart = findDispute(payment, disputeId)?.returned ? owedOf(payment, disputeId) : 0;
   const owed = newlyOwed + (mayHaveNoGoods(payment) ? leftOf(payment).minor : owedForRegainedPart);
-  const won = withLateWin(uncover(payment, regained), disputeId, regained - newlyOwed);
+  const won = withLateWin(uncover(payment, disputeId, regained), disputeId, regained - newlyOwed);
   return owed > 0 ? withOwed(won, disputeId, owed) : won;
 };
 
@@ -58,11 +58,17 @@ export const reduceOwed = (payment: StoredPayment, paid: number): StoredPayment 
   return reduced;
 };
 
-const customersShareOf = (payment: StoredPayment, regained: number): number =>
-  mayHaveNoGoods(payment) ? regained : Math.min(coveredOf(payment), regained);
+const customersShareOf = (payment: StoredPayment, disputeId: string, regained: number): number =>
+  mayHaveNoGoods(payment) ? regained : Math.min(coveredBy(payment, disputeId), regained);
 
-const uncover = (payment: StoredPayment, regained: number): StoredPayment =>
-  withCovered(payment, Math.max(0, coveredOf(payment) - regained));
+const uncover = (payment: StoredPayment, disputeId: string, regained: number): StoredPayment =>
+  withCovered(payment, coveredOf(payment) - Math.min(coveredBy(payment, disputeId), regained));
+
+/** The most that this dispute's loss has covered. What the customer has repaid of other losses stays with those. */
+const coveredBy = (payment: StoredPayment, disputeId: string): number => {
+  const otherRepaid = lostDisputesOf(payment).filter(({ id, isRepaid }) => isRepaid && id !== disputeId);
+  return Math.max(0, coveredOf(payment) - lostAmountOf(payment, otherRepaid));
+};
 
 export const mayHaveNoGoods = (payment: StoredPayment): boolean =>
   payment.isCancelled === true || mayBeCancelledByEarlierLoss(payment);

@@ -10,7 +10,10 @@ import { updateStatus } from '../refunds/evolve-refunds.js';
 import { mayHaveNoGoods, reduceOwed } from './late-wins.js';
 import { coveredOf, withCovered } from './stored-disputes.js';
 
-/** The amount that an admin can record, if any: what was lost, less the refunds that the loss has covered. */
+/**
+ * The amount that an admin can record, if any: what was lost, less the refunds that the loss has covered. An order that a full refund
+ * has cancelled is not excluded: after a chargeback, its customer has the money twice and owes it.
+ */
 export const repayableOf = (payment: StoredPayment): string | undefined => {
   if (payment.repayment || mayHaveNoGoods(payment)) return undefined;
   const minor = lostAmountOf(payment) - coveredOf(payment);

@@ -1,6 +1,6 @@
 // What the events of a refund mean for the rest of the payment: for its status, and for what a dispute leaves owed.
 import { coverByLoss, reduceOwed } from '../disputes/late-wins.js';
-import { lossOf } from '../disputes/stored-disputes.js';
+import { lossOf, totalOwedOf } from '../disputes/stored-disputes.js';
 import type { PaymentEventOf } from '../events.js';
 import { isDiscard } from '../legacy/unmarked-discards.js';
 import { inMinorUnits, isAllWaived, leftOf, receivedOf, type StoredPayment, sumOf } from '../payment.js';
@@ -32,7 +32,9 @@ export const openRefund = (payment: StoredPayment, event: PaymentEventOf<'paymen
   if (kind === 'order-cancelled') opened = { ...opened, owesAll: true, isCancelled: true };
   if (event.data.surplus) return opened;
   // A refund for items pays for those items, and not for what was owed before.
-  return reduceOwed(opened, kind === 'items' ? 0 : inMinorUnits(payment, event.data.amount));
+  const reduced = reduceOwed(opened, kind === 'items' ? 0 : inMinorUnits(payment, event.data.amount));
+  // If a further loss pays what was owed, winning that dispute makes it owed again.
+  return kind === 'dispute-loss' ? coverByLoss(reduced, totalOwedOf(opened) - totalOwedOf(reduced)) : reduced;
 };
 
 /** The money stays set aside for the customer. */

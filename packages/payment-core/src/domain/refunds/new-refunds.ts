@@ -122,9 +122,9 @@ const splitRefund = (
 ): readonly PaymentEvent[] => {
   const ofCharge = payment.refunds.filter(({ surplus, ofRepayment }) => !surplus && !ofRepayment);
   const atGateway = subtractMoney(firstPaymentOf(payment), sumOf(ofCharge, payment.currency));
-  const rest = subtractMoney(money, atGateway);
-  if (rest.minor === 0) return [whole];
+  if (compareMoney(money, atGateway) <= 0) return [whole];
 
+  const rest = subtractMoney(money, atGateway);
   const byHand = { ...whole.data, amount: formatMoney(rest), manual: true, ofRepayment: true } as const;
   if (atGateway.minor === 0) return [{ ...whole, data: byHand }];
   return [

@@ -2,7 +2,7 @@
 import { isPseudonym } from '@ordermill/contracts';
 import type { DomainError } from '@ordermill/kernel';
 import type { EventMetadata, PaymentEvent } from '../events.js';
-import { conflict, isDisputed, type StoredPayment } from '../payment.js';
+import { conflict, isDisputed, lostDisputesOf, type StoredPayment } from '../payment.js';
 import { refundPaid, refundResized, refundStopped } from './refund-events.js';
 import { allows, hasRequest, isPaid, type Refund } from './refund.js';
 import { isMandatory, withReversal } from './reversal.js';
@@ -46,6 +46,11 @@ export const discardRefund = (payment: StoredPayment, refundId: string, metadata
   const refund = getRefund(payment, refundId);
   if (!allows(refund, 'discard')) throw notStopped(refund);
   if (isMandatory(payment, refund)) throw conflict('refund_owed', explainMandatory(refund));
+  if (refund.state === 'stopped-by-loss' && hasRepaidAllLosses(payment))
+    throw conflict(
+      'refund_owed',
+      'The customer has paid again, so the lost dispute no longer replaces this refund. Repeat the refund, or record it as paid.',
+    );
   const resized = refundResized(refund.id, { minor: 0, currency: payment.currency }, metadata);
   const removed: PaymentEvent = { ...resized, data: { ...resized.data, discarded: true } };
   if (refund.kind !== 'items') return [removed];
@@ -53,6 +58,9 @@ export const discardRefund = (payment: StoredPayment, refundId: string, metadata
   const failure = refundStopped(payment, refund, refund.failureCode ?? 'refund_failed', metadata);
   return [{ ...failure, data: { ...failure.data, discarded: true } }, removed];
 };
+
+const hasRepaidAllLosses = (payment: StoredPayment): boolean =>
+  payment.repayment !== undefined && lostDisputesOf(payment).every(({ isRepaid }) => isRepaid);
 
 const explainMandatory = ({ kind, state }: Refund): string => {
   if (kind === 'manual-surplus')

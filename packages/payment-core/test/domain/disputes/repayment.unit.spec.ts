@@ -3,11 +3,17 @@ import { imbalanceOf } from '../../../src/domain/balance/unbalanced-case.js';
 import { repayableOf } from '../../../src/domain/disputes/repayment.js';
 import { totalOwedOf } from '../../../src/domain/disputes/stored-disputes.js';
 import { leftOf, type StoredPayment } from '../../../src/domain/payment.js';
-import { adminRefund, cancel, confirmed, dispute, items, receive, report, type Step, take, withdraw } from '../steps.js';
+import { discardRefund, retryRefund } from '../../../src/domain/refunds/stopped-refunds.js';
+import type { ReportedDispute } from '../../../src/domain/reports/report.js';
+import { adminRefund, cancel, confirmed, dispute, items, receive, report, stated, type Step, take, withdraw } from '../steps.js';
 
 const play = (...steps: readonly Step[]): StoredPayment => take(confirmed('card'), ...steps);
 const refunded = (amount: string): Step =>
   report({ refunds: [{ id: 'd1', amount, status: 'succeeded', request: null, code: '' }] });
+const secondDispute = (status: ReportedDispute['status'], amount: string): Step =>
+  report({ disputes: [{ id: 'du_2', amount, status, reason: 'fraudulent', withdrawn: true }] });
+const discard: Step = (payment) => discardRefund(payment, 'r1', stated);
+const retry: Step = (payment) => retryRefund(payment, 'r1', stated);
 
 describe('A repayment after a lost dispute', () => {
   const losses: readonly (readonly [
@@ -65,6 +71,32 @@ describe('A repayment after a lost dispute', () => {
       payment.refunds.slice(1).map(({ amount, status, failureReason }) => `${amount} ${failureReason ?? status}`),
     ).to.deep.equal(['60 pending', '40 manual_refund']);
     expect([dispute('lost', '40')(payment), imbalanceOf(payment)]).to.deep.equal([[], undefined]);
+  });
+
+  it('keeps a refund that the loss had stopped from being discarded', () => {
+    const stopped = play(items(1, '30'), dispute('lost', '40'));
+    expect(repayableOf(take(stopped, discard))).to.equal('10');
+    expect(() => take(stopped, receive('40'), discard)).to.throw('has paid again');
+    expect(take(stopped, receive('40'), retry).refunds[0]).to.include({ amount: '30', status: 'pending' });
+  });
+
+  it('is owed when its own dispute is won, and not when a later one is', () => {
+    const payment = play(dispute('lost', '40'), receive(), secondDispute('lost', '60'), secondDispute('won', '60'));
+    expect([payment, take(payment, dispute('won', '40'))].map(totalOwedOf)).to.deep.equal([0, 40]);
+  });
+
+  it('is owed again if a second dispute takes it and is won too', () => {
+    const payment = play(dispute('lost'), receive(), dispute('won'), secondDispute('lost', '100'));
+    expect([payment, take(payment, secondDispute('won', '100'))].map(totalOwedOf)).to.deep.equal([0, 100]);
+  });
+
+  it('leaves out goods that came back during an earlier loss', () => {
+    expect(repayableOf(play(dispute('lost'), items(1, '30'), dispute('won'), secondDispute('lost', '100')))).to.equal('70');
+  });
+
+  it('balances if a second dispute takes money that was refunded', () => {
+    const payment = play(refunded('30'), dispute('lost', '40'), receive(), secondDispute('lost', '60'));
+    expect([leftOf(payment).minor, imbalanceOf(payment)]).to.deep.equal([10, undefined]);
   });
 
   it('cannot be withdrawn once it is going back', () => {

@@ -212,7 +212,7 @@ const advice = (refund: Refund): string => {
   }
   if (isManual(refund)) return 'Return this money yourself, then record it as paid.';
   if (refund.failureReason === 'charged_back')
-    return 'The chargeback may have paid the customer for the same thing. If it has, discard this refund, and otherwise repeat it.';
+    return 'The chargeback may have paid the customer for the same thing. If it has, and they have not paid again, discard this refund. Otherwise repeat it.';
   if (refund.failureReason === 'outcome_unknown')
     return 'The payment gateway may still pay this refund. Check there before you act.';
   if (refund.failureReason === 'not_reported')
