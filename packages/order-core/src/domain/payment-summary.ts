@@ -17,7 +17,12 @@ export const summarizedTypes = [
 type SummarizedType = (typeof summarizedTypes)[number];
 
 export type PaymentEvent = {
-  [Type in SummarizedType]: { readonly type: Type; readonly sequence: number; readonly data: EventData<Type> };
+  [Type in SummarizedType]: {
+    readonly type: Type;
+    readonly sequence: number;
+    readonly time?: string;
+    readonly data: EventData<Type>;
+  };
 }[SummarizedType];
 
 export interface ItemRefund {
@@ -39,6 +44,8 @@ export interface PaymentSummary extends Readonly<OrderPayment> {
   readonly itemRefunds?: readonly ItemRefund[];
   /** True while `refunded` includes a lost dispute that the customer has not repaid. */
   readonly hasLoss?: true;
+  /** When `repaid` was recorded. */
+  readonly repaidAt?: string;
   /** Whether the payment has changed in a way that does not change the version of the order. */
   readonly hasOwnChanges: boolean;
 }
@@ -67,7 +74,9 @@ interface Payment extends Pick<PaymentSummary, 'status' | 'lostDisputes' | 'hasO
   readonly creditApproval?: EventData<'payment.confirmed'>;
   readonly isWithdrawn: boolean;
   /** What the customer has paid again, and the disputes that were lost by then. */
-  readonly repayment?: { readonly minor: number; readonly disputeIds: readonly string[] } | undefined;
+  readonly repayment?:
+    | { readonly minor: number; readonly time: string | undefined; readonly disputeIds: readonly string[] }
+    | undefined;
   /** The paid refunds, and the losses of disputes. A loss has the id of its dispute. */
   readonly refundsAndLosses: Amounts;
   readonly refunds: Amounts;
@@ -90,12 +99,12 @@ const newPayment = (currency: string): Payment => ({
   hasOwnChanges: false,
 });
 
-const evolve = (payment: Payment, { type, sequence, data }: PaymentEvent): Payment => {
+const evolve = (payment: Payment, { type, sequence, time, data }: PaymentEvent): Payment => {
   switch (type) {
     case 'payment.requested':
       return payment;
     case 'payment.confirmed':
-      return data.repayment ? repay(payment, data) : confirm(payment, data);
+      return data.repayment ? repay(payment, data, time) : confirm(payment, data);
     case 'payment.confirmation-withdrawn': {
       if (data.repayment) return { ...payment, repayment: undefined };
       const status = data.onCredit ? 'confirmed' : 'pending';
@@ -128,10 +137,10 @@ const confirm = (payment: Payment, confirmation: EventData<'payment.confirmed'>)
   hasOwnChanges: payment.hasOwnChanges || payment.confirmation !== undefined,
 });
 
-const repay = (payment: Payment, { amount }: EventData<'payment.confirmed'>): Payment => ({
+const repay = (payment: Payment, { amount }: EventData<'payment.confirmed'>, time: string | undefined): Payment => ({
   ...payment,
   status: 'confirmed',
-  repayment: { minor: minorOf(payment, amount), disputeIds: payment.lostDisputes.map(({ disputeId }) => disputeId) },
+  repayment: { minor: minorOf(payment, amount), time, disputeIds: payment.lostDisputes.map(({ disputeId }) => disputeId) },
   hasOwnChanges: true,
 });
 
@@ -210,6 +219,7 @@ const toSummary = (payment: Payment): PaymentSummary => {
     ...(payment.isWithdrawn && { withdrawn: true }),
     ...(sum(chargebacks) > 0 && { ledger: { refunds: ifMoved(sum(refunds)), chargebacks: ifMoved(sum(chargebacks)) } }),
     ...(payment.repayment && { repaid: ifMoved(payment.repayment.minor) }),
+    ...(payment.repayment?.time && { repaidAt: payment.repayment.time }),
     moved: { received: ifMoved(receivedOf(payment)), refunded: ifMoved(refundedOf(payment)) },
     reference: confirmation?.reference ?? null,
     lostDisputes,

@@ -106,13 +106,18 @@ export const withRealRefunds = (
     ...returns.map((part) => ({ part, reason: 'items_returned', time: part.closedAt ?? '' })),
   ];
   const amounts = new Map<object, string>();
-  for (const { part, reason } of requests.toSorted((a, b) => a.time.localeCompare(b.time))) {
+  for (const { part, reason, time } of requests.toSorted((a, b) => a.time.localeCompare(b.time))) {
     if (part.refund === null) continue;
-    // A refund has two parts if the provider no longer had all of the money.
     const known = settled.filter((refund) => refund.reason === reason && refund.number === part.number);
-    const minor = known.length > 0 ? sumOf(known.map((refund) => refund.minor)) : Math.min(minorOf(part.refund), available);
-    if (known.length === 0) available -= minor;
-    amounts.set(part, formatMoney({ minor, currency }));
+    const paid = sumOf(known.map(({ minor }) => minor));
+    // A repayment pays only for later refunds, which may then have two parts: one from the provider, and one by hand.
+    const followsRepayment = payment?.repaidAt !== undefined && Date.parse(time) >= Date.parse(payment.repaidAt);
+    const usable = followsRepayment ? available : available - minorOf(payment?.repaid);
+    const mayGetSecondPart = followsRepayment && known.length === 1 && paid > 0;
+    const isOpen = known.length === 0 || mayGetSecondPart;
+    const expected = isOpen ? Math.max(0, Math.min(minorOf(part.refund) - paid, usable)) : 0;
+    available -= expected;
+    amounts.set(part, formatMoney({ minor: paid + expected, currency }));
   }
   return {
     cancellations: cancellations.map((part) => ({ ...part, refund: amounts.get(part) ?? part.refund })),

@@ -36,7 +36,7 @@ class DebitGateway extends PaymentGateway {
   };
 
   override async refund(): Promise<RefundOutcome> {
-    return expect.fail('The provider has no money to refund');
+    return { status: 'succeeded' };
   }
 
   override async report({ reference }: { readonly reference: string }) {
@@ -83,6 +83,16 @@ describe('A transfer that was recorded on the wrong order', () => {
     ];
     const placed = await shop.fetch('/api/orders', { ...admin, json: { items, currency, customer: { id: 'ada' } } });
     const { id } = orderResponse.parse(await placed.json());
+    await shop.idle();
+    return id;
+  };
+  const chargedBack = async (amount: string): Promise<string> => {
+    const id = await place();
+    await post(`payments/${id}/checkout`, { provider: 'bank' });
+    await post(`orders/${id}/send`);
+    await post(`orders/${id}/deliver`);
+    bank.disputes.set(id, [{ id: 'du_1', amount, status: 'lost', reason: 'insufficient_funds' }]);
+    await shop.get(paymentModule, SyncPayment).execute({ orderId: id, provider: 'bank' });
     await shop.idle();
     return id;
   };
@@ -185,13 +195,7 @@ describe('A transfer that was recorded on the wrong order', () => {
   });
 
   it('reopens the case of a returned debit, until the right transfer ends it and pays for a return', async () => {
-    const id = await place();
-    await post(`payments/${id}/checkout`, { provider: 'bank' });
-    await post(`orders/${id}/send`);
-    await post(`orders/${id}/deliver`);
-    bank.disputes.set(id, [{ id: 'du_1', amount: '100.00', status: 'lost', reason: 'insufficient_funds' }]);
-    await shop.get(paymentModule, SyncPayment).execute({ orderId: id, provider: 'bank' });
-    await shop.idle();
+    const id = await chargedBack('100.00');
     const before = shop.events().length;
 
     expect([await record(id), await withdraw(id)]).to.deep.equal([200, 200]);
@@ -223,6 +227,24 @@ describe('A transfer that was recorded on the wrong order', () => {
     expect(await casesOf(id)).to.deep.equal(['refund manual_refund 30.00']);
     expect(await orderOf(id)).to.nested.include({ 'returns[0].refund': '30.00' });
     expect(await read(`payments/${id}`)).to.include({ refundable: '70.00' });
+  });
+
+  it('shows no refund for a return that was taken off the repayment', async () => {
+    const id = await chargedBack('100.00');
+    await post(`orders/${id}/returns`, { lines: mug });
+    await post(`orders/${id}/returns/1/receive`);
+    await shop.advance(1000);
+    await record(id);
+    expect(await orderOf(id)).to.nested.include({ 'payment.repaid': '70.00', 'returns[0].refund': '0.00' });
+  });
+
+  it('shows the whole refund of a return while the part from the repayment is unpaid', async () => {
+    const id = await chargedBack('90.00');
+    await record(id);
+    await post(`orders/${id}/returns`, { lines: mug });
+    await post(`orders/${id}/returns/1/receive`);
+    expect(await casesOf(id)).to.deep.equal(['refund manual_refund 20.00']);
+    expect(await orderOf(id)).to.nested.include({ 'payment.ledger.refunds': '10.00', 'returns[0].refund': '30.00' });
   });
 
   it('is never refunded', async () => {

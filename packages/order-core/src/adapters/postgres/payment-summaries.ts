@@ -16,7 +16,8 @@ export class PostgresPaymentSummaries extends PaymentSummaries {
       name: 'read-payment-summaries',
       // `offset 0` makes PostgreSQL look up the streams. With the statistics of a new database, it would read the whole log in order.
       text: `select wanted.id, (
-               select json_agg(json_build_object('type', type, 'sequence', (metadata ->> 'sequence')::numeric, 'data', data) order by position)
+               select json_agg(
+                 json_build_object('type', type, 'sequence', (metadata ->> 'sequence')::numeric, 'time', time, 'data', data) order by position)
                from (
                  select * from eventing.event_log where stream in (${recordedStreams('wanted.id')}) and type = any($2) offset 0) event
                ) as events
