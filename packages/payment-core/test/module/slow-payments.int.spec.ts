@@ -11,6 +11,7 @@ import {
   PaymentGateway,
   paymentModule,
   PaymentProviders,
+  ReadPayments,
   SyncPayment,
 } from '../../src/index.js';
 import { MemoryGateway, MemoryProvider } from '../support/memory-gateway.js';
@@ -160,6 +161,16 @@ describe('A payment that takes days', () => {
     expect(await onDay(3, orderId))
       .to.include({ processingSince })
       .and.not.have.property('instructionsUrl');
+  });
+
+  it('gives a host no instructions once the order is cancelled', async () => {
+    const { orderId, page } = await startDebit();
+    page.state = { status: 'processing', instructionsUrl: 'https://bank.example/slip' };
+    await onDay(2, orderId);
+    const read = () => service.get(ReadPayments).find({ orderId, userId: 'admin', readsAll: true });
+    expect(await read()).to.have.property('instructionsUrl');
+    await service.cancel(orderId);
+    expect(await read()).to.not.have.property('instructionsUrl');
   });
 
   it('is awaited without instructions that are no web address', async () => {

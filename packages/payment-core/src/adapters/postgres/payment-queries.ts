@@ -68,7 +68,8 @@ export const listPayments = async (
 
 /** Only the log has `instructionsUrl`, so that an instance of 0.6.0 cannot leave an outdated address in the view. */
 const withInstructions = async (database: Database, payments: readonly Payment[]): Promise<Payment[]> => {
-  const streams = payments.filter(({ processingSince }) => processingSince).map(({ orderId }) => `payment-${orderId}`);
+  const waiting = payments.filter(({ status, processingSince }) => status === 'pending' && processingSince);
+  const streams = waiting.map(({ orderId }) => `payment-${orderId}`);
   if (streams.length === 0) return [...payments];
   const rows = await database.query<{ subject: string; url: string | null }>({
     text: `select distinct on (stream) subject, data ->> 'instructionsUrl' as url from eventing.event_log
