@@ -3,7 +3,13 @@ import type { Credit, CreditEvent } from '../../domain/credit.js';
 import type { PaymentEvent } from '../../domain/events.js';
 import type { Payment, PaymentState } from '../../domain/payment.js';
 
-/** Stores the events of a decision together with the view and the timers, atomically. An order has one payment. */
+/**
+ * Stores the events of a decision together with the view and the timers, atomically. An order has one payment.
+ *
+ * No decision returns `payment.processing-failed`, so an adapter of your own must publish it: once for each event whose data has
+ * `failure`, with the fields of that failure and the payment's `userId`, `amount` and `currency`. Keep it out of the payment's
+ * stream, because `evolve` does not take it.
+ */
 export abstract class PaymentRepository {
   abstract read(orderId: string): Promise<PaymentState>;
   /** `decide` is pure: it runs again after a conflict with another change of the payment. */
