@@ -6,8 +6,8 @@
 //   due      All that should go back to the customer: the intents, lost disputes, and what was paid beyond the kept goods.
 //   owed     Only the amount of a case `won_after_loss`, as in `disputes/late-wins.ts`.
 import { type Money, parseMoney } from '@ordermill/kernel';
-import { totalOwedOf } from '../disputes/stored-disputes.js';
-import { inMinorUnits, lostAmountOf, netRepaymentOf, receivedOf, type StoredPayment, sumOf } from '../payment.js';
+import { coveredOf, totalOwedOf } from '../disputes/stored-disputes.js';
+import { firstPaymentOf, inMinorUnits, lostAmountOf, netRepaymentOf, receivedOf, type StoredPayment, sumOf } from '../payment.js';
 import { isPaid, type Refund } from '../refunds/refund.js';
 import { refundsOf, refundsOfOrder } from '../refunds/stored-refunds.js';
 
@@ -65,7 +65,8 @@ const hasMoney = ({ status, reference, receipt }: StoredPayment): boolean =>
 export const orderAccountOf = (payment: StoredPayment): Account => {
   const { intents = [], owedInClosedCases = 0 } = payment;
   const received = receivedOf(payment).minor;
-  const due = sum(intents.map(({ minor }) => minor)) + dueForDisputes(payment) + paidBeyondKeptGoods(payment);
+  const dueOtherwise = sum(intents.map(({ minor }) => minor)) + paidBeyondKeptGoods(payment);
+  const due = dueOtherwise + dueForDisputes(payment, dueOtherwise);
   return {
     received,
     due: payment.isCancelled ? received : due,
@@ -88,13 +89,20 @@ const surplusAccountOf = (payment: StoredPayment, currency: string): Account => 
  * What a bank takes beyond the payment is the case `paid_twice`. A repayment is due back in any case: the customer has it
  * through the loss, and after a late win it must be refunded.
  */
-const dueForDisputes = (payment: StoredPayment): number => {
+const dueForDisputes = (payment: StoredPayment, dueOtherwise: number): number => {
   const { repayment } = payment;
   if (!repayment) return lostAmountOf(payment);
   const netRepayment = netRepaymentOf(payment);
   // What banks took beyond the payment is left out of `received`. A further dispute can add to it after the repayment.
   const excess = inMinorUnits(payment, repayment.amount) - netRepayment;
-  return Math.max(lostAmountOf(payment) - Math.max(repayment.intentsInLoss, excess), netRepayment);
+  const lost = lostAmountOf(payment) - Math.max(repayment.intentsInLoss, excess);
+  // Losses and the gateway's refunds share one charge. If they do not fit into it, a loss has paid the rest of those refunds.
+  const refundsByHand = payment.refunds.filter(({ ofRepayment }) => ofRepayment);
+  const dueAtGateway = dueOtherwise - sumOf(refundsByHand, payment.currency).minor;
+  const restOfCharge = firstPaymentOf(payment).minor - dueAtGateway;
+  // The part of the repayment that a late win has made owed is due beside the losses that remain.
+  const regained = Math.max(0, inMinorUnits(payment, repayment.amount) - coveredOf(payment));
+  return Math.max(Math.min(lost + regained, restOfCharge), netRepayment);
 };
 
 /**

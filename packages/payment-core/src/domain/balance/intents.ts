@@ -1,6 +1,6 @@
 // The decisions to refund the order's money. They are kept apart from the refunds, which follow whatever the provider does: a refund
 // that is paid twice, or with another amount, leaves its intent as it was. Numbers are in minor units.
-import { owedOf } from '../disputes/stored-disputes.js';
+import { hasFurtherLoss, owedOf, totalOwedOf } from '../disputes/stored-disputes.js';
 import type { PaymentEvent, PaymentEventOf } from '../events.js';
 import { isDiscard } from '../legacy/unmarked-discards.js';
 import { inMinorUnits, type Intent, leftOf, type StoredPayment } from '../payment.js';
@@ -46,7 +46,9 @@ const addRefund = (payment: StoredPayment, { data }: PaymentEventOf<'payment.ref
     return replace(payment, [claim], { ids: [refundId], minor: minor + (claim?.minor ?? 0) });
   }
   // A refund first pays what the customer was due already, so that an admin can end a difference by refunding it.
-  const forEarlier = Math.min(minor, dueWithoutRefund(payment));
+  // A further loss can hide an owed repayment from the balance until that dispute is won.
+  const owed = payment.repayment && hasFurtherLoss(payment) ? totalOwedOf(payment) : 0;
+  const forEarlier = Math.min(minor, Math.max(owed, dueWithoutRefund(payment)));
   return replace(payment, [], { ids: [refundId], minor: minor - forEarlier, ...(forEarlier > 0 && { forEarlier }) });
 };
 

@@ -2,7 +2,7 @@
 // the refunds, and the repayment adds to what was received. It counts as covered (see `late-wins.ts`), so a late win makes it owed.
 // Numbers are in minor units.
 import { formatMoney } from '@ordermill/kernel';
-import { orderAccountOf } from '../balance/balance.js';
+import { balanceOf, orderAccountOf } from '../balance/balance.js';
 import { addDecidedAttempt, withdrawLastAttempt } from '../collecting/evolve-collecting.js';
 import type { PaymentEventOf } from '../events.js';
 import { inMinorUnits, leftOf, lostAmountOf, lostDisputesOf, type StoredPayment } from '../payment.js';
@@ -22,17 +22,23 @@ export const repayableOf = (payment: StoredPayment): string | undefined => {
 
 export const addRepayment = (payment: StoredPayment, event: PaymentEventOf<'payment.confirmed'>): StoredPayment => {
   const { amount, reference, decision } = event.data;
-  const { due, received } = orderAccountOf(payment);
   const wasReversed = payment.owesAll ?? false;
   const lost = lostDisputesOf(payment);
   const repaid: StoredPayment = {
     ...withCovered(payment, coveredOf(payment) + inMinorUnits(payment, amount)),
     reason: decision.reason,
-    repayment: { reference: reference ?? '', amount, intentsInLoss: Math.max(0, due - received), wasReversed },
+    repayment: { reference: reference ?? '', amount, intentsInLoss: intentsInLossOf(payment), wasReversed },
     attempts: addDecidedAttempt(payment, event),
     disputes: (payment.disputes ?? []).map((dispute) => (lost.includes(dispute) ? { ...dispute, isRepaid: true } : dispute)),
   };
   return updateStatus({ ...repaid, owesAll: wasReversed && leftOf(repaid).minor === 0, staysRefunded: false });
+};
+
+const intentsInLossOf = (payment: StoredPayment): number => {
+  const account = orderAccountOf(payment);
+  const beyondPayment = Math.max(0, account.due - account.received);
+  // A second loss can also cover an amount that the balance still shows as due. The customer repays that much less.
+  return Math.max(beyondPayment, Math.min(coveredOf(payment), beyondPayment + balanceOf(account)));
 };
 
 export const removeRepayment = (

@@ -1,6 +1,6 @@
 // Reads and writes what a payment stores about its disputes, in the words of `late-wins.ts`. Numbers are in minor units.
 import { decimalsOf, formatMoney } from '@ordermill/kernel';
-import { inMinorUnits, type Payment, type StoredDispute, type StoredPayment } from '../payment.js';
+import { inMinorUnits, lostDisputesOf, type Payment, type StoredDispute, type StoredPayment } from '../payment.js';
 import type { Refund } from '../refunds/refund.js';
 import { refundsOfOrder } from '../refunds/stored-refunds.js';
 
@@ -19,6 +19,10 @@ export const changeDispute = (
 /** The first loss of the money that paid the order. */
 export const lossOf = (payment: StoredPayment): Refund | undefined =>
   refundsOfOrder(payment).find(({ kind }) => kind === 'dispute-loss');
+
+/** Whether the payment has several disputes, of which one is lost and not repaid. */
+export const hasFurtherLoss = (payment: StoredPayment): boolean =>
+  (payment.disputes ?? []).length > 1 && lostDisputesOf(payment).some(({ isRepaid }) => !isRepaid);
 
 /** Whether a lost dispute can be the case `paid_twice`: it took money that had been refunded, or more than was left. */
 export const mayHavePaidTwice = (

@@ -1,6 +1,7 @@
 // What the events of a refund mean for the rest of the payment: for its status, and for what a dispute leaves owed.
+import { balanceOf, orderAccountOf } from '../balance/balance.js';
 import { coverByLoss, reduceOwed } from '../disputes/late-wins.js';
-import { lossOf, totalOwedOf } from '../disputes/stored-disputes.js';
+import { coveredOf, hasFurtherLoss, lossOf, totalOwedOf, withCovered } from '../disputes/stored-disputes.js';
 import type { PaymentEventOf } from '../events.js';
 import { isDiscard } from '../legacy/unmarked-discards.js';
 import { inMinorUnits, isAllWaived, leftOf, receivedOf, type StoredPayment, sumOf } from '../payment.js';
@@ -32,9 +33,15 @@ export const openRefund = (payment: StoredPayment, event: PaymentEventOf<'paymen
   if (kind === 'order-cancelled') opened = { ...opened, owesAll: true, isCancelled: true };
   if (event.data.surplus) return opened;
   // A refund for items pays for those items, and not for what was owed before.
-  const reduced = reduceOwed(opened, kind === 'items' ? 0 : inMinorUnits(payment, event.data.amount));
+  const paid = kind === 'items' ? 0 : inMinorUnits(payment, event.data.amount);
+  const reduced = reduceOwed(opened, paid);
+  const paidOfOwed = totalOwedOf(opened) - totalOwedOf(reduced);
   // If a further loss pays what was owed, winning that dispute makes it owed again.
-  return kind === 'dispute-loss' ? coverByLoss(reduced, totalOwedOf(opened) - totalOwedOf(reduced)) : reduced;
+  if (kind === 'dispute-loss') return coverByLoss(reduced, paidOfOwed);
+  if (!hasFurtherLoss(payment)) return reduced;
+  // The balance may still show that amount as due. Once an admin has refunded it, the loss no longer covers it.
+  const paidOfCovered = Math.min(paid - paidOfOwed, coveredOf(payment), balanceOf(orderAccountOf(payment)));
+  return paidOfCovered > 0 ? withCovered(reduced, coveredOf(payment) - paidOfCovered) : reduced;
 };
 
 /** The money stays set aside for the customer. */

@@ -86,6 +86,11 @@ const isOpenOnTerms = (run: Reconciliation, terms: EventData<'payment.disputed'>
 
 /** Books what each lost dispute has taken as a paid refund of the kind `dispute-loss`. A loss still counts during its appeal. */
 export const bookLosses = (run: Reconciliation): void => {
+  // Losses shrink first, because another dispute may have taken the money that this frees.
+  for (const dispute of run.report.disputes) {
+    const loss = findLoss(run, dispute);
+    if (loss) resizeLoss(run, loss, Math.min(run.minor(loss.amount), sizeOfLoss(run, dispute)));
+  }
   for (const dispute of run.report.disputes) {
     const loss = findLoss(run, dispute);
     if (loss) resizeLoss(run, loss, sizeOfLoss(run, dispute));

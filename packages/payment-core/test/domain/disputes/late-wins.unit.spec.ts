@@ -1,7 +1,8 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 import { closeCase } from '../../../src/domain/disputes/cases.js';
-import { cancel, confirmed, dispute, items, refundAmounts, stated, type Step, take } from '../steps.js';
+import { totalOwedOf } from '../../../src/domain/disputes/stored-disputes.js';
+import { cancel, confirmed, dispute, items, refundAmounts, report, stated, type Step, take } from '../steps.js';
 
 describe('A lost dispute that is won later', () => {
   const [lose, win] = [dispute('lost'), dispute('won')];
@@ -29,6 +30,20 @@ describe('A lost dispute that is won later', () => {
 
   it('refunds an order that an admin cancels after closing its case', () => {
     expect(outcomeOf(lose, items(1, '30'), win, close, cancel(false))).to.deep.equal({ owed: undefined, refunds: ['100'] });
+  });
+
+  it('owes nothing of a returned part that another dispute has taken', () => {
+    const both = (status: 'open' | 'lost', returned?: string): Step =>
+      report({
+        refunds: [{ id: 'd1', amount: '30', status: 'succeeded', request: null, code: '' }],
+        disputes: [
+          { id: 'du_1', amount: '40', status, reason: 'fraudulent', withdrawn: true },
+          { id: 'du_2', amount: '60', status: 'lost', reason: 'fraudulent', withdrawn: true, returned },
+        ],
+      });
+    const returnPart = both('lost', '20');
+    const payment = take(confirmed('card'), both('open'), both('lost'), cancel(true), returnPart);
+    expect([totalOwedOf(payment), refundAmounts(payment), returnPart(payment)]).to.deep.equal([0, ['30', '40', '30'], []]);
   });
 
   it('refunds or owes exactly what the customer gave up, in any order of events', () => {

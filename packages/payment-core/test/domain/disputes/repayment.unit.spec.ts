@@ -91,12 +91,40 @@ describe('A repayment after a lost dispute', () => {
   });
 
   it('leaves out goods that came back during an earlier loss', () => {
-    expect(repayableOf(play(dispute('lost'), items(1, '30'), dispute('won'), secondDispute('lost', '100')))).to.equal('70');
+    const won = play(dispute('lost'), items(1, '30'), dispute('won'));
+    expect(repayableOf(take(won, secondDispute('lost', '100')))).to.equal('70');
+    expect(imbalanceOf(take(won, secondDispute('lost', '60'), receive('30')))).to.equal(undefined);
   });
 
   it('balances if a second dispute takes money that was refunded', () => {
     const payment = play(refunded('30'), dispute('lost', '40'), receive(), secondDispute('lost', '60'));
     expect([leftOf(payment).minor, imbalanceOf(payment)]).to.deep.equal([10, undefined]);
+  });
+
+  it('balances if a second loss replaces a waiting refund, which is owed only once that dispute is won', () => {
+    const lost = play(dispute('lost', '40'), receive(), items(1, '30'), secondDispute('lost', '60'));
+    const payments = [lost, take(lost, items(2, '10')), take(lost, secondDispute('won', '60'))];
+    expect(payments.flatMap((payment) => imbalanceOf(payment) ?? [])).to.deep.equal([]);
+    expect(payments.map(totalOwedOf)).to.deep.equal([0, 0, 30]);
+  });
+
+  it('leaves a replaced refund due if the second loss has only returned the repayment', () => {
+    const payment = play(dispute('lost'), receive(), dispute('won'), items(1, '30'), secondDispute('lost', '100'));
+    expect(imbalanceOf(payment)).to.include({ amount: '30', direction: 'holds_too_much' });
+  });
+
+  it('is not due again if it was refunded between two wins', () => {
+    for (const earlier of [[], [refunded('30')]]) {
+      const lost = play(...earlier, dispute('lost', '40'), receive(), secondDispute('lost', '60'));
+      const won = take(lost, dispute('won', '40'), adminRefund('40'), secondDispute('won', '60'));
+      expect([totalOwedOf(won), imbalanceOf(won)]).to.deep.equal([0, undefined]);
+    }
+  });
+
+  it('is the whole second loss once an admin has refunded what that loss covered, and a win then owes nothing', () => {
+    const payment = play(dispute('lost'), items(2, '30'), dispute('won'), secondDispute('lost', '60'), adminRefund('30'));
+    const won = take(payment, secondDispute('won', '60'));
+    expect([repayableOf(payment), totalOwedOf(won), imbalanceOf(won)]).to.deep.equal(['60', 0, undefined]);
   });
 
   it('cannot be withdrawn once it is going back', () => {
