@@ -84,7 +84,7 @@ export const assemble = <Tx>(setup: Setup<Tx>): { readonly bus: EventBus; readon
       transactions,
       consumer,
       instanceId: () => runtime.relay.id,
-      lastStepOf: tracker?.lastStepOf,
+      buildLastStep: tracker?.buildLastStep,
     });
   const stores = { client: options.database, database, service: log.service, inboxOf, inboxMs };
   const runtime: ServiceRuntime = new ServiceRuntime({

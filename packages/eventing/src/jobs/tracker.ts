@@ -57,7 +57,7 @@ export class Tracker {
   }
 
   /** The last step in the transaction of a handler, which began with `role`. It fails if a cancellation has won. */
-  readonly lastStepOf = (attempt: Attempt, events: readonly CloudEvent[], role: string): LastStep | undefined => {
+  readonly buildLastStep = (attempt: Attempt, events: readonly CloudEvent[], role: string): LastStep | undefined => {
     if (!this.running.has(attempt)) return undefined;
     const { consumer, hasTransaction } = this.options;
     const result = hasTransaction ? this.resultOf(attempt) : undefined;
@@ -68,6 +68,17 @@ export class Tracker {
       values: [consumer, hasTransaction ? 'done' : 'committed', encodeEndings(endings)],
     };
     return { statements: [leaveHandlerRole(role), record], explain };
+  };
+
+  /** @deprecated Use `buildLastStep`. This runs the step with the transaction's present role. */
+  readonly lastStepOf = (attempt: Attempt, events: readonly CloudEvent[]): ((tx: Queryable) => Promise<void>) | undefined => {
+    const record = this.buildLastStep(attempt, events, 'none')?.statements.at(-1);
+    if (!record) return undefined;
+    return async (tx) => {
+      await tx.query(record).catch((error: unknown) => {
+        throw explain(error);
+      });
+    };
   };
 
   /** Resolves with false if the job was cancelled or is done, because it must not become a dead letter then. */

@@ -34,7 +34,7 @@ export class HandlerInbox<Tx> {
       if (!added[0]) return undefined;
       if (added.length < suffixes.length && !(await this.wasErased(steps, event))) return undefined;
       const result = await steps.call(work);
-      const step = this.options.lastStepOf?.(attempt, [event], added[0].role);
+      const step = this.options.buildLastStep?.(attempt, [event], added[0].role);
       if (step) await steps.finishWith(step);
       return result;
     });

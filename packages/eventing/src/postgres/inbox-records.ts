@@ -13,7 +13,7 @@ export interface InboxOptions<Tx> {
   /** The id of this instance in eventing.instances. */
   readonly instanceId: () => string;
   /** Present if the consumer tracks its jobs. Returns a last step for the transaction of a handler, or undefined if the attempt needs none. */
-  readonly lastStepOf: ((attempt: Attempt, events: readonly CloudEvent[], role: string) => LastStep | undefined) | undefined;
+  readonly buildLastStep: ((attempt: Attempt, events: readonly CloudEvent[], role: string) => LastStep | undefined) | undefined;
 }
 
 type Key = Pick<CloudEvent, 'source' | 'id'>;

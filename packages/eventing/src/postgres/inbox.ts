@@ -29,8 +29,8 @@ export class TransactionInbox<Tx> {
     work: (fresh: readonly CloudEvent[], steps: HandlerTransaction<Tx>) => Promise<unknown>,
   ): Promise<undefined> {
     const { events, numberOf } = attempt;
-    const { transactions, lastStepOf } = this.options;
-    const skipsCancelled = lastStepOf !== undefined;
+    const { transactions, buildLastStep } = this.options;
+    const skipsCancelled = buildLastStep !== undefined;
     const insert = (records: readonly InboxRecord[]): Statement => insertRecords(this.options, records, attempt, skipsCancelled);
     const own = insert(events.map((event) => recordOf(event, numberOf(event))));
     const isTimer = events[0]?.source === timerSource;
@@ -41,7 +41,7 @@ export class TransactionInbox<Tx> {
       if (!added[0]) return undefined;
       const fresh = added.length === events.length ? events : firstWithKeys(events, added);
       await work(fresh, steps);
-      const step = lastStepOf?.(attempt, fresh, added[0].role);
+      const step = buildLastStep?.(attempt, fresh, added[0].role);
       if (step) await steps.finishWith(step);
       return undefined;
     };
