@@ -14,8 +14,8 @@ import type { MatrixServers } from './stores.js';
 const program = fileURLToPath(new URL('../support/backlog-program.js', import.meta.url));
 const nextRecord = 'add_event_to_inbox';
 
-/** A COMMIT by itself is a simple query, so only a chained one is parsed. */
-const chainedCommit = statement('backlog', '\0commit\0');
+/** A COMMIT by itself is a simple query, so only a chained one is parsed or bound. */
+const chainedCommit = statement('backlog', '\0commit');
 
 const moments: Readonly<Record<string, () => Breakpoint>> = {
   'after the first record': () => answer('backlog', nextRecord),

@@ -2,10 +2,11 @@ import type { Pool, PoolClient } from 'pg';
 import type { CommitPlan, LastStep } from '../core/combined-commits.js';
 import type { Statement } from '../core/database-client.js';
 import { rolledBack, spoilsConnection } from './failures.js';
-import { beginStatement, PgPlans, sendAll } from './pg-plans.js';
+import { PgPlans, sendAll } from './pg-plans.js';
 import { PgSession } from './pg-session.js';
 
-const commitStatement: Statement = { text: 'commit' };
+const commitStatement: Statement = { name: 'commit', text: 'commit' };
+const beginNext: Statement = { name: 'begin', text: 'begin' };
 
 /** A handler may have left a statement running, swallowed an error, or ended the transaction itself. */
 export const canCombine = (client: PoolClient): boolean => {
@@ -36,7 +37,7 @@ const hasOriginalConnect = (pool: Pool): boolean => {
 export const commit = async (session: PgSession, { lastStep, next }: CommitPlan<PoolClient>): Promise<never[] | undefined> => {
   if (next) {
     // COMMIT AND CHAIN would pass on a handler's SET TRANSACTION.
-    const rows = await commitWith(session, lastStep, [beginStatement, next.statement]);
+    const rows = await commitWith(session, lastStep, [beginNext, next.statement]);
     if (!rows) await session.rollBack();
     return rows;
   }
