@@ -5,7 +5,7 @@ import { compare, type Suite } from '../run.js';
 import { atMost, figuresOf, median, ratios } from '../statistics.js';
 
 const newTenants = 30;
-/** The jobs of the busy tenant have numbers from here on, and those of the new tenants have lower ones. */
+/** The number of the busy tenant's first job. Lower numbers belong to the new tenants. */
 const firstBusy = 1_000_000;
 
 /** How long the jobs of new tenants wait while another tenant has a small or a large backlog. */
