@@ -318,7 +318,7 @@ export const lostDisputesOf = ({ disputes = [], surplusDisputes = [], refunds }:
 
 /** In minor units: what banks have taken in those disputes, and not returned. */
 export const lostAmountOf = (payment: StoredPayment, disputes = lostDisputesOf(payment)): number => {
-  // Unlike `parseMoney`, this takes any amount that an earlier release has stored.
+  // A stored dispute can have more decimals than `parseMoney` accepts.
   const lost = disputes.reduce((total, { amount, returned }) => total + Number(amount) - Number(returned ?? 0), 0);
   return Math.round(lost * 10 ** decimalsOf(payment.currency));
 };

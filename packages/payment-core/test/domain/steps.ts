@@ -45,6 +45,9 @@ export const report =
 export const dispute = (status: ReportedDispute['status'], amount = '100', returned?: string): Step =>
   report({ disputes: [{ id: 'du_1', amount, status, reason: 'fraudulent', withdrawn: true, returned }] });
 
+export const secondDispute = (status: ReportedDispute['status'], amount: string): Step =>
+  report({ disputes: [{ id: 'du_2', amount, status, reason: 'fraudulent', withdrawn: true }] });
+
 /** An admin requests the refund `r1`. */
 export const adminRefund =
   (amount: string): Step =>

@@ -6,7 +6,7 @@
 //   due      All that should go back to the customer: the intents, lost disputes, and what was paid beyond the kept goods.
 //   owed     Only the amount of a case `won_after_loss`, as in `disputes/late-wins.ts`.
 import { type Money, parseMoney } from '@ordermill/kernel';
-import { coveredOf, totalOwedOf } from '../disputes/stored-disputes.js';
+import { owedPartOf, totalOwedOf } from '../disputes/stored-disputes.js';
 import { firstPaymentOf, inMinorUnits, lostAmountOf, netRepaymentOf, receivedOf, type StoredPayment, sumOf } from '../payment.js';
 import { isPaid, type Refund } from '../refunds/refund.js';
 import { refundsOf, refundsOfOrder } from '../refunds/stored-refunds.js';
@@ -86,8 +86,8 @@ const surplusAccountOf = (payment: StoredPayment, currency: string): Account => 
 };
 
 /**
- * What a bank takes beyond the payment is the case `paid_twice`. A repayment is due back in any case: the customer has it
- * through the loss, and after a late win it must be refunded.
+ * What a bank takes beyond the payment is the case `paid_twice`. A customer who repays has paid twice, so that amount always counts as
+ * due. The chargeback has already returned it, but if the dispute is won later, the shop must refund it.
  */
 const dueForDisputes = (payment: StoredPayment, dueOtherwise: number): number => {
   const { repayment } = payment;
@@ -101,8 +101,8 @@ const dueForDisputes = (payment: StoredPayment, dueOtherwise: number): number =>
   const dueAtGateway = dueOtherwise - sumOf(refundsByHand, payment.currency).minor;
   const restOfCharge = firstPaymentOf(payment).minor - dueAtGateway;
   // The part of the repayment that a late win has made owed is due beside the losses that remain.
-  const regained = Math.max(0, inMinorUnits(payment, repayment.amount) - coveredOf(payment));
-  return Math.max(Math.min(lost + regained, restOfCharge), netRepayment);
+  const owedOfRepayment = owedPartOf(payment, repayment.amount);
+  return Math.max(Math.min(lost + owedOfRepayment, restOfCharge), netRepayment);
 };
 
 /**
@@ -112,7 +112,7 @@ const dueForDisputes = (payment: StoredPayment, dueOtherwise: number): number =>
 const paidBeyondKeptGoods = (payment: StoredPayment): number => {
   const { amount, waived, receipt, paymentMode, claims = [] } = payment;
   const withPrice = claims.filter(({ kept }) => kept !== undefined);
-  // An admin may have taken items off the amount whose price an earlier release did not store.
+  // If a claim has no price, an admin may have deducted its items from the amount, and that cannot be judged.
   const maybeUnpaid = paymentMode === 'auto' ? claims : claims.filter(({ awaitsMoney }) => awaitsMoney);
   const lacksPrice = receipt !== null && maybeUnpaid.some((claim) => claim.kept === undefined && Number(claim.amount) === 0);
   if (withPrice.length === 0 || lacksPrice) return 0;

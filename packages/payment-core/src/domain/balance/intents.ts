@@ -46,7 +46,7 @@ const addRefund = (payment: StoredPayment, { data }: PaymentEventOf<'payment.ref
     return replace(payment, [claim], { ids: [refundId], minor: minor + (claim?.minor ?? 0) });
   }
   // A refund first pays what the customer was due already, so that an admin can end a difference by refunding it.
-  // A further loss can hide an owed repayment from the balance until that dispute is won.
+  // While a second dispute is lost, the balance may not show that the repayment is owed, so that amount is read from the cases.
   const owed = payment.repayment && hasFurtherLoss(payment) ? totalOwedOf(payment) : 0;
   const forEarlier = Math.min(minor, Math.max(owed, dueWithoutRefund(payment)));
   return replace(payment, [], { ids: [refundId], minor: minor - forEarlier, ...(forEarlier > 0 && { forEarlier }) });

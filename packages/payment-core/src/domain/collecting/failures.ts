@@ -34,7 +34,7 @@ export const addFailure = (payment: StoredPayment, event: PaymentEvent): StoredP
   return { ...payment, attempts: [...payment.attempts, attempt], expiresAt: failure.expiresAt };
 };
 
-export type FailureAnnouncement = EventOf<'payment.processing-failed'>;
+type FailureAnnouncement = EventOf<'payment.processing-failed'>;
 
 /** What storefronts are told about the failures among these events. */
 export const announceFailures = (

@@ -1,8 +1,7 @@
 // An admin takes back a transfer or cash payment that was recorded by mistake. The order is confirmed by then and stays so, so its payment
 // waits for money without a deadline: an expiry would cancel an order whose goods may have left.
 import { sentUnpaidCase } from '@ordermill/contracts';
-import { regainedPartOf } from '../disputes/repayment.js';
-import { totalOwedOf } from '../disputes/stored-disputes.js';
+import { owedPartOf, totalOwedOf } from '../disputes/stored-disputes.js';
 import type { EventMetadata, PaymentEvent, PaymentEventOf } from '../events.js';
 import { after } from '../evolve.js';
 import { conflict, inMinorUnits, leftOf, type StoredPayment } from '../payment.js';
@@ -53,14 +52,14 @@ const withdrawRepayment = (
   const { userId, currency, refunds } = payment;
   if (refunds.some(({ ofRepayment }) => ofRepayment))
     throw conflict('payment_has_refund', 'The payment has a refund, so it can no longer be withdrawn.');
-  if (regainedPartOf(payment, amount) > totalOwedOf(payment))
+  if (owedPartOf(payment, amount) > totalOwedOf(payment))
     throw conflict(
       'payment_has_refund',
       'The dispute was won, and this money was refunded or its case closed, so it can no longer be withdrawn.',
     );
   const data = { userId, amount, currency, reference, repayment: true };
   const events = [{ type: 'payment.confirmation-withdrawn', ...metadata, data }] as const;
-  // Refunds may since have taken what a partial loss had left.
+  // After a partial loss, the rest of the charge may have been refunded. Then no money remains, and the payment is reversed.
   return wasReversed ? events : withReversal(payment, events, 'dispute_lost', metadata);
 };
 

@@ -18,19 +18,36 @@
 // loss removed nor resumes one that it stopped: an admin decides.
 import { mayBeCancelledByEarlierLoss } from '../legacy/unrecorded-cancellations.js';
 import { leftOf, lostAmountOf, lostDisputesOf, type StoredPayment } from '../payment.js';
-import { coveredOf, findDispute, lateWinOf, lossOf, owedOf, withCovered, withLateWin, withOwed } from './stored-disputes.js';
+import {
+  coveredOf,
+  findDispute,
+  lateWinOf,
+  lossOf,
+  owedOf,
+  totalOwedOf,
+  withCovered,
+  withLateWin,
+  withOwed,
+} from './stored-disputes.js';
 
 /** The customer gets `unpaid` less than they are due. That is remembered only if a loss is the cause. */
 export const coverByLoss = (payment: StoredPayment, unpaid: number): StoredPayment => {
   if (unpaid <= 0) return payment;
-  if (lossOf(payment)) return withCovered(payment, coveredOf(payment) + unpaid);
-  const lateWin = lateWinOf(payment);
-  if (!lateWin) return payment;
+  if (!lossOf(payment)) return oweAtOnce(payment, unpaid);
 
-  // The order counted on a loss that was regained before its event arrived, so the amount is owed at once.
+  // If one of two losses has been regained, the other may be too small to cover the amount.
+  const beyondLoss = Math.max(0, coveredOf(payment) + unpaid - lostAmountOf(payment));
+  const ofRegained = Math.min(unpaid, beyondLoss, lateWinOf(payment)?.kept ?? 0);
+  return oweAtOnce(withCovered(payment, coveredOf(payment) + unpaid - ofRegained), ofRegained);
+};
+
+/** The order counted on a loss that was regained before its event arrived. */
+const oweAtOnce = (payment: StoredPayment, unpaid: number): StoredPayment => {
+  const lateWin = lateWinOf(payment);
+  if (!lateWin || unpaid === 0) return payment;
   const { disputeId, kept } = lateWin;
   const newlyOwed = Math.min(unpaid, kept);
-  const left = leftOf(payment).minor;
+  const left = leftForCase(payment, disputeId);
   const owed = payment.isCancelled ? left : Math.min(left, owedOf(payment, disputeId) + newlyOwed);
   return withLateWin(withOwed(payment, disputeId, owed), disputeId, kept - newlyOwed);
 };
@@ -45,17 +62,37 @@ export const regainPart = (payment: StoredPayment, disputeId: string, regained: 
 export const regainAll = (payment: StoredPayment, disputeId: string, regained: number): StoredPayment => {
   const newlyOwed = customersShareOf(payment, disputeId, regained);
   const owedForRegainedPart = findDispute(payment, disputeId)?.returned ? owedOf(payment, disputeId) : 0;
-  const owed = newlyOwed + (mayHaveNoGoods(payment) ? leftOf(payment).minor : owedForRegainedPart);
-  const won = withLateWin(uncover(payment, disputeId, regained), disputeId, regained - newlyOwed);
+  // An admin who has closed a case may have paid its amount in another way.
+  const owedWithoutGoods = Math.max(
+    owedOf(payment, disputeId),
+    leftForCase(payment, disputeId) - (payment.owedInClosedCases ?? 0),
+  );
+  const owed = newlyOwed + (mayHaveNoGoods(payment) ? owedWithoutGoods : owedForRegainedPart);
+  const earlierWin = lateWinOf(payment);
+  const keptOfOtherWins = earlierWin && earlierWin.disputeId !== disputeId ? earlierWin.kept : 0;
+  const won = withLateWin(uncover(payment, disputeId, regained), disputeId, keptOfOtherWins + regained - newlyOwed);
   return owed > 0 ? withOwed(won, disputeId, owed) : won;
 };
 
-/** A new refund pays `paid` of what the customer is owed. The customer is never owed more than is left of the payment. */
+/** A new refund pays `paid` of what the customer is owed, one case after the other. Together, they never owe more than is left of the payment. */
 export const reduceOwed = (payment: StoredPayment, paid: number): StoredPayment => {
+  const totalOwed = totalOwedOf(payment);
+  if (totalOwed === 0) return payment;
+
+  let reduction = Math.max(paid, totalOwed - leftOf(payment).minor);
   let reduced = payment;
-  for (const { id, owed } of payment.disputes ?? [])
-    if (owed) reduced = withOwed(reduced, id, Math.min(owedOf(payment, id) - paid, leftOf(payment).minor));
+  for (const { id } of payment.disputes ?? []) {
+    const owed = owedOf(payment, id);
+    reduced = withOwed(reduced, id, owed - reduction);
+    reduction = Math.max(0, reduction - owed);
+  }
   return reduced;
+};
+
+/** What is left of the payment, less what the cases of its other disputes owe. */
+const leftForCase = (payment: StoredPayment, disputeId: string): number => {
+  const owedInOtherCases = totalOwedOf(payment) - owedOf(payment, disputeId);
+  return Math.max(0, leftOf(payment).minor - owedInOtherCases);
 };
 
 const customersShareOf = (payment: StoredPayment, disputeId: string, regained: number): number =>

@@ -8,7 +8,7 @@ import type { PaymentEventOf } from '../events.js';
 import { inMinorUnits, leftOf, lostAmountOf, lostDisputesOf, type StoredPayment } from '../payment.js';
 import { updateStatus } from '../refunds/evolve-refunds.js';
 import { mayHaveNoGoods, reduceOwed } from './late-wins.js';
-import { coveredOf, withCovered } from './stored-disputes.js';
+import { coveredOf, owedPartOf, withCovered } from './stored-disputes.js';
 
 /**
  * The amount that an admin can record, if any: what was lost, less the refunds that the loss has covered. An order that a full refund
@@ -53,9 +53,5 @@ export const removeRepayment = (
     reason: payment.attempts.find(({ status }) => status === 'succeeded')?.reason ?? null,
     disputes: (payment.disputes ?? []).map(({ isRepaid: _isRepaid, ...dispute }) => dispute),
   };
-  return updateStatus(reduceOwed(unpaid, regainedPartOf(payment, amount)), 'dispute_lost');
+  return updateStatus(reduceOwed(unpaid, owedPartOf(payment, amount)), 'dispute_lost');
 };
-
-/** How much of a repayment a late win has made owed. */
-export const regainedPartOf = (payment: StoredPayment, amount: string): number =>
-  Math.max(0, inMinorUnits(payment, amount) - coveredOf(payment));

@@ -45,13 +45,17 @@ export const owedOf = (payment: StoredPayment, disputeId: string): number =>
 export const totalOwedOf = (payment: StoredPayment): number =>
   (payment.disputes ?? []).reduce((total, { owed }) => total + inMinorUnits(payment, owed), 0);
 
+/** How much of a repayment a late win has made owed. */
+export const owedPartOf = (payment: StoredPayment, amount: string): number =>
+  Math.max(0, inMinorUnits(payment, amount) - coveredOf(payment));
+
 /** Owing nothing ends the case. */
 export const withOwed = (payment: StoredPayment, disputeId: string, minor: number): StoredPayment =>
   changeDispute(payment, disputeId, ({ owed: _owed, ...dispute }) =>
     minor > 0 ? { ...dispute, owed: formatMoney({ minor, currency: payment.currency }) } : dispute,
   );
 
-/** The newest dispute that was won after its loss. */
+/** The newest dispute that was won after its loss. `kept` includes what was kept of other disputes. */
 export const lateWinOf = ({ lateWin }: StoredPayment): { readonly disputeId: string; readonly kept: number } | undefined =>
   lateWin && { disputeId: lateWin.disputeId, kept: lateWin.unclaimed };
 

@@ -1,8 +1,21 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
+import { imbalanceOf } from '../../../src/domain/balance/unbalanced-case.js';
 import { closeCase } from '../../../src/domain/disputes/cases.js';
 import { totalOwedOf } from '../../../src/domain/disputes/stored-disputes.js';
-import { cancel, confirmed, dispute, items, refundAmounts, report, stated, type Step, take } from '../steps.js';
+import {
+  adminRefund,
+  cancel,
+  confirmed,
+  dispute,
+  items,
+  refundAmounts,
+  report,
+  secondDispute,
+  stated,
+  type Step,
+  take,
+} from '../steps.js';
 
 describe('A lost dispute that is won later', () => {
   const [lose, win] = [dispute('lost'), dispute('won')];
@@ -44,6 +57,34 @@ describe('A lost dispute that is won later', () => {
     const returnPart = both('lost', '20');
     const payment = take(confirmed('card'), both('open'), both('lost'), cancel(true), returnPart);
     expect([totalOwedOf(payment), refundAmounts(payment), returnPart(payment)]).to.deep.equal([0, ['30', '40', '30'], []]);
+  });
+
+  it('owes each amount once if two disputes are won, and a refund pays only its own amount of them', () => {
+    const part = fc.integer({ min: 1, max: 99 });
+    const orders = fc.shuffledSubarray(['first win', 'second win', 'goods'] as const, { minLength: 3 });
+    const property = fc.property(part, fc.oneof(part, fc.constant(100)), part, orders, (first, worth, wanted, order) => {
+      const steps = {
+        'first win': dispute('won', `${first}`),
+        'second win': secondDispute('won', `${100 - first}`),
+        goods: worth === 100 ? cancel(true) : items(2, '0', { covered: `${worth}` }),
+      };
+      const lost = take(confirmed('card'), dispute('lost', `${first}`), secondDispute('lost', `${100 - first}`));
+      const won = take(lost, ...order.map((name) => steps[name]));
+      const paid = Math.min(wanted, worth);
+      const refunded = take(won, adminRefund(`${paid}`));
+      expect([won, refunded].map(totalOwedOf)).to.deep.equal([worth, worth - paid]);
+      expect([won, refunded].map(imbalanceOf)).to.deep.equal([undefined, undefined]);
+    });
+    fc.assert(property, { seed: 45, numRuns: 300 });
+  });
+
+  it('does not owe again what a closed case has owed', () => {
+    const ofTwo = [dispute('lost', '40'), secondDispute('lost', '60'), cancel(true), dispute('won', '40'), close];
+    const ofPart = [lose, cancel(true), dispute('lost', '100', '40'), close];
+    for (const refund of [[], [adminRefund('40')]]) {
+      expect(totalOwedOf(take(confirmed('card'), ...ofTwo, ...refund, secondDispute('won', '60')))).to.equal(60);
+      expect(totalOwedOf(take(confirmed('card'), ...ofPart, ...refund, win))).to.equal(60);
+    }
   });
 
   it('refunds or owes exactly what the customer gave up, in any order of events', () => {

@@ -4,14 +4,24 @@ import { repayableOf } from '../../../src/domain/disputes/repayment.js';
 import { totalOwedOf } from '../../../src/domain/disputes/stored-disputes.js';
 import { leftOf, type StoredPayment } from '../../../src/domain/payment.js';
 import { discardRefund, retryRefund } from '../../../src/domain/refunds/stopped-refunds.js';
-import type { ReportedDispute } from '../../../src/domain/reports/report.js';
-import { adminRefund, cancel, confirmed, dispute, items, receive, report, stated, type Step, take, withdraw } from '../steps.js';
+import {
+  adminRefund,
+  cancel,
+  confirmed,
+  dispute,
+  items,
+  receive,
+  report,
+  secondDispute,
+  stated,
+  type Step,
+  take,
+  withdraw,
+} from '../steps.js';
 
 const play = (...steps: readonly Step[]): StoredPayment => take(confirmed('card'), ...steps);
 const refunded = (amount: string): Step =>
   report({ refunds: [{ id: 'd1', amount, status: 'succeeded', request: null, code: '' }] });
-const secondDispute = (status: ReportedDispute['status'], amount: string): Step =>
-  report({ disputes: [{ id: 'du_2', amount, status, reason: 'fraudulent', withdrawn: true }] });
 const discard: Step = (payment) => discardRefund(payment, 'r1', stated);
 const retry: Step = (payment) => retryRefund(payment, 'r1', stated);
 
