@@ -174,4 +174,4 @@ export const waitingText = (
 };
 
 export const repaymentRefundAdvice =
-  'The payment gateway cannot return what the customer paid again, so return that part yourself, then record it as paid.';
+  'The payment gateway refunds what it still holds. Transfer money yourself only if a refund then asks you to.';

@@ -141,6 +141,11 @@ describe('The books in the back office', () => {
     await openTab(page, 'Orders');
     await orderRow(page, repaid).getByText('Paid again').waitFor();
     await orderRow(page, repaid).getByRole('link').click();
+    await startAction(page, 'Refund…');
+    await expect(page.getByRole('dialog')).toContainText('Transfer money yourself only if a refund then asks you to');
+    await expect(page.getByLabel('Amount in EUR')).toHaveValue('');
+    await page.keyboard.press('Escape');
+    await page.getByRole('dialog').waitFor({ state: 'hidden' });
     await startAction(page, 'Withdraw payment…');
     await confirm(page, 'Withdraw €70.00');
     await expect(net).toContainText('€0.00');

@@ -113,3 +113,11 @@ describe('The menu of an order', () => {
       expect(choose(changes).more).to.deep.equal(more);
     });
 });
+
+describe('A cancelled order that was refunded and then charged back too', () => {
+  it('takes a new payment whenever the payment service says so', () => {
+    const order = { status: 'cancelled' };
+    expect(choose({ order, payment: { status: 'refunded', repayable: '30.00' } }).more).to.include('recordRepayment');
+    expect(choose({ order, payment: { status: 'refunded' } }).more).not.to.include('recordRepayment');
+  });
+});

@@ -84,7 +84,7 @@ const findPossibleActions = ({ order, payment, sendsParcels }: Situation): Reado
     receiveReturn: firstOpenReturn(order) !== undefined,
     recordPayment: isUnpaid && !isCancelled,
     recordLatePayment: isUnpaid && isCancelled,
-    recordRepayment: payment?.repayable !== undefined && !isCancelled,
+    recordRepayment: payment?.repayable !== undefined,
     paymentLink: awaitsMoney(order, payment) && !wouldOvercharge(order),
     refund: payment !== undefined && !isZero(moneyToRefund(payment)),
     recordRefund: firstManualRefund(payment) !== undefined,

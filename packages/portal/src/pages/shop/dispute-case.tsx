@@ -34,7 +34,7 @@ const closableCases: ReadonlyMap<string | null, CaseWords> = new Map([
       title: 'A lost dispute was won later',
       explain: (money: string, order: OrderResponse, payment: PaymentResponse) => {
         if (findRepayment(payment.attempts))
-          return `You have the ${money} again, and the customer has also paid a second time. Return what you owe, or close the case if a refund already covers it.`;
+          return `You have the ${money} again, and the customer has also paid a second time. Refund that amount, or close the case if a refund already covers it.`;
         return hasLostGoods(order)
           ? `You have the money again, so the customer may be owed up to ${money} for goods that they do not have. Refund what you owe, or close the case.`
           : `You have the ${money} again. Nothing of this order was cancelled or returned, so you can close the case, unless you had promised the customer a refund.`;
@@ -64,7 +64,7 @@ const closableCases: ReadonlyMap<string | null, CaseWords> = new Map([
       explain: (money: string, _order: OrderResponse, payment: PaymentResponse) =>
         isPaidShort(payment)
           ? explainShortPayment(money, payment)
-          : `${money} more has gone back to the customer than was meant, as when a refund is paid twice. Check the refunds at the payment gateway, and settle it with the customer. Then close the case to accept the difference.`,
+          : `${money} more has gone back to the customer than was due, as when a refund is paid twice. Check the refunds at the payment gateway, and settle it with the customer. Then close the case to accept the difference.`,
     },
   ],
   [

@@ -128,6 +128,7 @@ export const RefundOrder = ({ order, payment, opener }: PaymentProps): ReactNode
   const { currency } = order;
   const refunding = useRefund(order.id);
   const refundable = moneyToRefund(payment);
+  const isRepaid = findRepayment(payment.attempts) !== undefined;
   const [act, explanation] = refundWords(payment);
   const warning = openRefundWarning(payment.refunds, currency);
   return (
@@ -140,7 +141,8 @@ export const RefundOrder = ({ order, payment, opener }: PaymentProps): ReactNode
           label: `Amount in ${currency}`,
           description: `Up to ${showMoney(refundable, currency)}. A full refund cancels an order that was not sent, and revokes the voucher that it earned. If the order used a voucher, the customer gets it back.`,
           kind: 'amount',
-          value: refundable,
+          // After a late win, the maximum is both of the customer's payments, of which only one is owed.
+          value: isRepaid ? '' : refundable,
           check: (text) => priceProblem(text, currency),
         },
         noteField,
@@ -151,7 +153,7 @@ export const RefundOrder = ({ order, payment, opener }: PaymentProps): ReactNode
       toBody={({ amount, note }) => ({ amount: readAmount(amount, currency).value ?? amount, ...withNote(note) })}
       done={(refund) => refundOutcome(refund, order)}
     >
-      {[explanation, warning].filter(Boolean).join(' ')}
+      {[explanation, isRepaid && repaymentRefundAdvice, warning].filter(Boolean).join(' ')}
     </FormDialog>
   );
 };
@@ -159,7 +161,6 @@ export const RefundOrder = ({ order, payment, opener }: PaymentProps): ReactNode
 const refundWords = (payment: PaymentResponse): readonly [act: string, explanation: string] => {
   if (isPaidElsewhere(payment))
     return ['Record as returned', 'This moves no money. Return it yourself first: the customer reads “Refunded” at once.'];
-  if (findRepayment(payment.attempts)) return ['Refund', repaymentRefundAdvice];
   if (hasChargeback(payment))
     return [
       'Refund after the dispute',

@@ -17,7 +17,7 @@ export const moneyToWithdraw = (payment: PaymentResponse): string =>
 /** What happens if that money is withdrawn now. */
 export const withdrawalText = (order: Pick<OrderResponse, 'fulfilment'>, payment: PaymentResponse): string => {
   const reversal = `The ledger gets a reversal of ${moneyToWithdraw(payment)}, and no money moves.`;
-  if (findRepayment(payment.attempts)) return `${reversal} The customer owes the money of the chargeback again.`;
+  if (findRepayment(payment.attempts)) return `${reversal} Unless you have won the dispute, the customer owes this money again.`;
   if (payment.attempts.some((attempt) => isCreditApproval(attempt, payment.policy)))
     return `${reversal} The invoice is open again.`;
   if (order.fulfilment === 'complete') return `${reversal} The goods have left, so a case stays open until the order is paid.`;
