@@ -334,7 +334,7 @@ export const paymentOperations = {
     tag: 'Payments',
     summary: 'Record money received elsewhere',
     description:
-      'For manual orders that were paid, for example, by bank transfer or in cash, and for orders on credit whose invoice was paid. Repeating the reference changes nothing, but with another amount it is refused. You return such money yourself: your own refund counts at once, and a cancellation or a return opens a refund that you record as paid. After a lost dispute, it records the amount `repayable` once, unless the order is cancelled. Money for a cancelled order needs `late`. Record any other money that is not due as a surplus.',
+      'For manual orders that were paid, for example, by bank transfer or in cash, and for orders on credit whose invoice was paid. Repeating the reference changes nothing, but with another amount it is refused. You return such money yourself: your own refund counts at once, and a cancellation or a return opens a refund that you record as paid. After a lost dispute, it records the amount `repayable` once, if the payment has one. Other money for a cancelled order needs `late`. Record any other money that is not due as a surplus.',
     access: 'admin',
     params,
     body: confirmBody,
@@ -376,7 +376,7 @@ export const paymentOperations = {
     tag: 'Payments',
     summary: 'Withdraw money that was recorded by mistake',
     description:
-      'Takes back a transfer or cash payment while it has no refund, and adds a `payment_reversal` to the ledger. The payment waits for money again, and does not expire. The order keeps its status, but its unsent goods are held until it is paid. If goods have left, a case opens. An order on credit gets its open invoice back instead. Withdrawing money that was paid after a lost dispute only reopens the case of that dispute.',
+      'Takes back a transfer or cash payment while it has no refund, and adds a `payment_reversal` to the ledger. The payment waits for money again, and does not expire. The order keeps its status, but its unsent goods are held until it is paid. If goods have left, a case opens. An order on credit gets its open invoice back instead. Withdrawing money that was paid after a lost dispute only reopens the case of that dispute, unless an admin had closed it.',
     access: 'admin',
     params,
     body: z.strictObject({

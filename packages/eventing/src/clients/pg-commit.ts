@@ -26,7 +26,7 @@ export const canKeepConnection = (pool: Pool, client: PoolClient): boolean => {
   return pool.listenerCount('acquire') + pool.listenerCount('release') === 0 && !Number.isFinite(pool.options.maxUses);
 };
 
-/** A service may wrap or override `connect`, for example to reset each connection. The class of `pg` is the one that has `waitingCount`. */
+/** A service may wrap or override `connect`, for example to reset each connection. The original method is on the prototype that defines `waitingCount`. */
 const hasOriginalConnect = (pool: Pool): boolean => {
   let prototype = Reflect.getPrototypeOf(pool);
   while (prototype && !Object.hasOwn(prototype, 'waitingCount')) prototype = Reflect.getPrototypeOf(prototype);

@@ -44,7 +44,7 @@ export interface OpenedTransaction<Tx> {
 
 type Methods = Readonly<Record<keyof Pick<DatabaseClient, 'transaction' | 'queryIn'>, object>>;
 
-/** By the adapter's method `transaction`, because a service may copy the adapter. */
+/** Keyed by the adapter's `transaction` function, so that a copy of the adapter is recognized too. */
 const offers = new WeakMap<object, { readonly queryIn: object; readonly commits: object }>();
 
 export const offerCombinedCommits = <Tx>({ transaction, queryIn }: Methods, commits: CombinedCommits<Tx>): void => {

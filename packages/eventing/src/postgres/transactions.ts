@@ -325,7 +325,7 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
   loss: unknown;
   silence: Error | undefined;
   isGivenUp = false;
-  /** No later transaction may get the tag, because a search for this one would find it. */
+  /** The tag must not be reused, because the cleanup searches by tag and would terminate the new transaction. */
   isTagRetired = false;
   /** Resolves when the client has committed or rolled back. */
   ended: Promise<void> = Promise.resolve();

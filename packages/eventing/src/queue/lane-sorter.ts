@@ -52,7 +52,7 @@ type Position = Readonly<Pick<Cursor, 'due' | 'id'>>;
 /** One run through the unsorted jobs. */
 interface Pass {
   readonly nextMs: Promise<number>;
-  /** Resolves when no job that it has yet to sort could go before the sorted ones. */
+  /** Resolves when claims may begin: after the first page if there is only one lane, and otherwise after the whole pass. */
   readonly claimable: Promise<unknown>;
   /** Until when claims wait for it, by the clock of `performance.now()`. */
   readonly waitUntil: number;

@@ -4,7 +4,7 @@ import type { PayOnPage } from './pay-on-page.js';
 
 export interface StartCheckoutInput {
   readonly orderId: string;
-  /** The customer, or the service that acts for the customer. */
+  /** Who asks, for the record. This checks no owner, so in a customer's route, first find the order with `ReadOrders.forCustomer`. */
   readonly requestedBy: string;
   /** Where the customer goes afterwards, paid or not. Any address is accepted, so never take it from a customer's request unchecked. */
   readonly returnUrl: string;
