@@ -1,3 +1,4 @@
+import { EventEmitter, once } from 'node:events';
 import { expect } from 'chai';
 import { allFaultKinds, type FaultKind, faultKinds, type PlannedFault, runFaults, scheduleFaults } from '../src/faults.js';
 import { createRandom } from '../src/random.js';
@@ -61,7 +62,18 @@ describe('Faults', () => {
 
   it('of one target follow each other, while those of other targets overlap', async () => {
     const happened: string[] = [];
-    const past = await runFaults([planned('broker', 30), planned('broker', 1), planned('database', 1)], options(happened));
+    const usual = options(happened);
+    const ends = new EventEmitter();
+    const databaseEnded = once(ends, 'database');
+    const past = await runFaults([planned('broker', 30), planned('broker', 1), planned('database', 1)], {
+      ...usual,
+      onEnd: ({ target }) => void ends.emit(target),
+      // The broker's fault waits for the database's, because a busy machine can reorder their timers.
+      faultOf: (each) => {
+        const fault = usual.faultOf(each);
+        return each.server === 'broker' ? { ...fault, end: () => databaseEnded.then(fault.end) } : fault;
+      },
+    });
     expect(happened).to.deep.equal([
       'broker begins',
       'database begins',
