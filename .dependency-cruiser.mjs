@@ -1,4 +1,5 @@
-const own = '^packages/$1/';
+const anyWorkspace = '^(?:packages|tools)/';
+const own = `${anyWorkspace}$1/`;
 const sharedPackages = '^packages/(?:kernel|contracts)/src/index\\.ts$';
 const npm = (...names) => `(?:^|/)node_modules/(?:${names.join('|')})/`;
 
@@ -48,7 +49,7 @@ const layers = [
   {
     name: 'only-service-kit-uses-inversify',
     comment: 'Only service-kit uses Inversify. Services list their classes in *.module.ts.',
-    from: { path: '^packages/[^/]+/src/', pathNot: '^packages/service-kit/' },
+    from: { path: `${anyWorkspace}[^/]+/src/`, pathNot: '^packages/service-kit/' },
     to: { path: npm('inversify', 'reflect-metadata') },
   },
 ];
@@ -70,19 +71,19 @@ const packages = [
     name: 'eventing-imports-no-service',
     comment: 'Eventing works with any service. It may import only kernel.',
     from: { path: '^packages/eventing/src/' },
-    to: { path: '^packages/', pathNot: '^packages/(?:eventing|kernel)/' },
+    to: { path: anyWorkspace, pathNot: '^packages/(?:eventing|kernel)/' },
   },
   {
     name: 'console-imports-no-service',
     comment: 'The console works with any service that uses eventing. Put what knows the shop into operations.',
     from: { path: '^packages/console/src/' },
-    to: { path: '^packages/', pathNot: '^packages/(?:console|http-kit|eventing|contracts|kernel)/' },
+    to: { path: anyWorkspace, pathNot: '^packages/(?:console|http-kit|eventing|contracts|kernel)/' },
   },
   {
     name: 'http-kit-imports-no-service',
     comment: 'The services and the console share http-kit, so it may import none of them.',
     from: { path: '^packages/http-kit/src/' },
-    to: { path: '^packages/', pathNot: '^packages/(?:http-kit|eventing|contracts|kernel)/' },
+    to: { path: anyWorkspace, pathNot: '^packages/(?:http-kit|eventing|contracts|kernel)/' },
   },
   // The other packages of the library may import no contracts at all, so these two rules also cover every indirect import.
   {
@@ -108,7 +109,7 @@ const packages = [
     name: 'service-kit-imports-no-service',
     comment: 'Service-kit runs any service, so it may import none.',
     from: { path: '^packages/service-kit/src/' },
-    to: { path: '^packages/', pathNot: '^packages/(?:service-kit|http-kit|eventing|contracts|kernel)/' },
+    to: { path: anyWorkspace, pathNot: '^packages/(?:service-kit|http-kit|eventing|contracts|kernel)/' },
   },
   {
     name: 'cores-do-not-import-cores',
@@ -119,19 +120,19 @@ const packages = [
   {
     name: 'programs-are-not-imported',
     comment: 'These packages are programs. Move shared code to a library.',
-    from: { path: '^packages/([^/]+)/' },
-    to: { path: '^packages/(?:[^/]+-service|standalone|cli|chaos)/', pathNot: own },
+    from: { path: `${anyWorkspace}([^/]+)/` },
+    to: { path: ['^packages/(?:[^/]+-service|standalone|cli)/', '^tools/chaos/'], pathNot: own },
   },
   {
     name: 'chaos-uses-processes',
     comment: 'Chaos kills services, so it must run them as processes and use HTTP, AMQP and SQL.',
-    from: { path: '^packages/chaos/src/' },
+    from: { path: '^tools/chaos/src/' },
     to: { path: '^packages/(?:[^/]+-service|gateway|service-kit|http-kit)/' },
   },
   {
     name: 'only-standalone-imports-gateway',
     comment: 'Only the standalone runs the gateway in its own process. Others use it over HTTP.',
-    from: { path: '^packages/', pathNot: '^packages/(?:gateway|standalone)/' },
+    from: { path: anyWorkspace, pathNot: '^packages/(?:gateway|standalone)/' },
     to: { path: '^packages/gateway/' },
   },
   {
@@ -144,7 +145,7 @@ const packages = [
     name: 'portal-uses-http',
     comment: 'The portal uses the services over HTTP. It may import only contracts and kernel.',
     from: { path: '^packages/portal/src/' },
-    to: { path: '^packages/', pathNot: ['^packages/portal/src/', sharedPackages] },
+    to: { path: anyWorkspace, pathNot: ['^packages/portal/src/', sharedPackages] },
   },
   {
     name: 'portal-imports-only-types-of-contracts',
@@ -155,18 +156,18 @@ const packages = [
   {
     name: 'portal-is-not-imported',
     comment: 'Other packages serve the built files of the portal. They do not import its sources.',
-    from: { path: '^packages/', pathNot: '^packages/portal/' },
+    from: { path: anyWorkspace, pathNot: '^packages/portal/' },
     to: { path: '^packages/portal/' },
   },
   {
     name: 'packages-use-exports',
     comment: 'Import only the exports of a package. Its other files may change at any time.',
-    from: { path: '^packages/([^/]+)/' },
+    from: { path: `${anyWorkspace}([^/]+)/` },
     to: {
-      path: '^packages/',
+      path: anyWorkspace,
       pathNot: [
         own,
-        '^packages/[^/]+/src/(?:testing/|event-sourcing/)?index\\.ts$',
+        `${anyWorkspace}[^/]+/src/(?:testing/|event-sourcing/)?index\\.ts$`,
         '^packages/eventing/src/event-sourcing/internal\\.ts$',
         '^packages/contracts/src/library/index\\.ts$',
         '^packages/console/src/(?:cli/index|internal)\\.ts$',
@@ -214,7 +215,7 @@ const eventing = [
     name: 'internals-are-for-the-kits-and-the-console',
     comment:
       'The internal entry of eventing may change in any release. Only service-kit, http-kit, console and operations are released together with it.',
-    from: { path: '^packages/', pathNot: '^packages/(?:eventing|service-kit|http-kit|console|operations)/' },
+    from: { path: anyWorkspace, pathNot: '^packages/(?:eventing|service-kit|http-kit|console|operations)/' },
     to: { path: '^packages/eventing/src/event-sourcing/internal\\.ts$' },
   },
   {
@@ -227,7 +228,7 @@ const eventing = [
     name: 'nest-uses-public-eventing',
     comment: 'The NestJS module may use only the main entry of eventing, because users choose the version of each.',
     from: { path: '^packages/nest/src/' },
-    to: { path: '^packages/', pathNot: ['^packages/nest/', '^packages/eventing/src/index\\.ts$'] },
+    to: { path: anyWorkspace, pathNot: ['^packages/nest/', '^packages/eventing/src/index\\.ts$'] },
   },
   {
     name: 'eventing-depends-only-on-amqplib-and-croner',
@@ -248,39 +249,39 @@ const hygiene = [
   {
     name: 'no-cycles',
     comment: 'Merge files that import each other, or move the shared part to a third file.',
-    from: { path: '^packages/' },
+    from: { path: anyWorkspace },
     to: { circular: true },
   },
   {
     name: 'no-orphans',
     comment: 'Delete files that are not used.',
-    from: { orphan: true, path: '^packages/[^/]+/src/', pathNot: '/(?:index|main)\\.ts$' },
+    from: { orphan: true, path: `${anyWorkspace}[^/]+/src/`, pathNot: '/(?:index|main)\\.ts$' },
     to: {},
   },
   {
     name: 'production-does-not-import-tests',
     comment: 'Production code may not import specs or test tools.',
-    from: { path: '^packages/[^/]+/src/', pathNot: ['^packages/[^/]+/src/testing/', '^packages/(?:chaos|bench)/'] },
-    to: { path: ['^packages/[^/]+/test/', '^packages/[^/]+/src/testing/'] },
+    from: { path: `${anyWorkspace}[^/]+/src/`, pathNot: [`${anyWorkspace}[^/]+/src/testing/`, '^tools/(?:chaos|bench)/'] },
+    to: { path: [`${anyWorkspace}[^/]+/test/`, `${anyWorkspace}[^/]+/src/testing/`] },
   },
   {
     name: 'production-does-not-import-dev-dependencies',
     comment:
       'Move the package to `dependencies`. Dev dependencies are missing where this package is installed. Exceptions: the portal is installed as built files, and the benchmarks are not published.',
-    from: { path: '^packages/[^/]+/src/', pathNot: '^packages/(?:portal|bench)/' },
+    from: { path: `${anyWorkspace}[^/]+/src/`, pathNot: ['^packages/portal/', '^tools/bench/'] },
     to: { dependencyTypes: ['npm-dev'], dependencyTypesNot: ['npm', 'npm-peer', 'type-only'] },
   },
   {
     name: 'no-undeclared-dependency',
     comment: 'Add the package to the package.json of this package. It is installed now only because another workspace needs it.',
-    from: { path: '^packages/[^/]+/src/' },
+    from: { path: `${anyWorkspace}[^/]+/src/` },
     // An optional peer also counts as npm-no-pkg, because of peerDependenciesMeta.
     to: { dependencyTypes: ['npm-no-pkg', 'npm-unknown'], dependencyTypesNot: ['npm-peer'] },
   },
   {
     name: 'no-unresolvable',
     comment: 'Fix the import: no other rule can check it.',
-    from: { path: '^packages/' },
+    from: { path: anyWorkspace },
     to: { couldNotResolve: true },
   },
 ];
@@ -289,7 +290,7 @@ export default {
   forbidden: [...layers, ...packages, ...eventing, ...hygiene].map((rule) => ({ ...rule, severity: 'error' })),
   options: {
     doNotFollow: { path: ['node_modules', '/dist/'] },
-    exclude: { path: '^packages/[^/]+/dist/' },
+    exclude: { path: `${anyWorkspace}[^/]+/dist/` },
     tsPreCompilationDeps: true,
     tsConfig: { fileName: 'tsconfig.boundaries.json' },
     enhancedResolveOptions: { exportsFields: ['exports'], conditionNames: ['import', 'node', 'default', 'types'] },

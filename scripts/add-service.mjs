@@ -1,17 +1,17 @@
 // Adds a service that does nothing yet: node scripts/add-service.mjs NAME
-import { existsSync } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { bootstrap } from './build/bootstrap.mjs';
 import { fail, root } from './shared/checkout.mjs';
 import { onInterrupt, run } from './shared/processes.mjs';
+import { workspaces } from './shared/workspaces.mjs';
 
 const [name = ''] = process.argv.slice(2);
 if (!/^[a-z]+$/.test(name)) {
   console.error('Usage: node scripts/add-service.mjs NAME, one word in lower case');
   process.exit(1);
 }
-if ([name, `${name}-core`].some((taken) => existsSync(join(root, 'packages', taken)))) fail(`the name "${name}" is taken`);
+if (workspaces().some((folder) => [name, `${name}-core`].includes(basename(folder)))) fail(`the name "${name}" is taken`);
 onInterrupt(130);
 await bootstrap();
 
@@ -138,4 +138,4 @@ await step(process.execPath, ['scripts/derive/main.mjs']);
 await step('npx', [...yarn, 'install', '--no-immutable']);
 await bootstrap();
 // Updates the expected output of the Helm chart.
-await step('npx', ['mocha', 'packages/testbed/dist/test/helm/chart.int.spec.js'], { ...process.env, UPDATE_SNAPSHOTS: '1' });
+await step('npx', ['mocha', 'tools/testbed/dist/test/helm/chart.int.spec.js'], { ...process.env, UPDATE_SNAPSHOTS: '1' });

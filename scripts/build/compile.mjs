@@ -1,8 +1,9 @@
 // @ts-check
-import { existsSync, mkdirSync, readdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../shared/checkout.mjs';
 import { run } from '../shared/processes.mjs';
+import { workspaces } from '../shared/workspaces.mjs';
 import { embedSql } from './embed-sql.mjs';
 import { filesIn, fingerprint } from './stamps.mjs';
 
@@ -16,7 +17,7 @@ export const nativeCompiler = 'node_modules/typescript-native/bin/tsc';
  */
 export const compile = (directories, { sourceMaps = false, ...options } = {}) => {
   embedSql();
-  for (const name of readdirSync(join(root, 'packages'))) markIfChanged(`packages/${name}`);
+  for (const workspace of workspaces()) markIfChanged(workspace);
   const flags = sourceMaps ? ['--sourceMap'] : [];
   return run(process.execPath, [join(root, nativeCompiler), '-b', ...directories, ...flags], {
     cwd: root,

@@ -1,8 +1,9 @@
 // @ts-check
-import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fail, root } from '../shared/checkout.mjs';
 import { run } from '../shared/processes.mjs';
+import { workspaces } from '../shared/workspaces.mjs';
 import { fingerprint, unlessDone } from './stamps.mjs';
 
 const STAMP = 'node_modules/.ordermill-installed';
@@ -47,7 +48,7 @@ export const install = async (only) => {
 
 /** @type {(names: string | undefined) => string} */
 const inputsOf = (names) => {
-  const manifests = readdirSync(join(root, 'packages')).map((name) => `packages/${name}/package.json`);
+  const manifests = workspaces().map((workspace) => `${workspace}/package.json`);
   const machine = `${process.platform} ${process.arch} ${process.versions.modules}`;
   return fingerprint(['package.json', 'yarn.lock', '.yarnrc.yml', ...manifests], `${machine} ${names ?? 'all'}`);
 };

@@ -41,16 +41,18 @@ export const compileProduct = async () => {
   /** @type {string[]} */
   const errors = [];
   // `start:services` takes its plan of processes from the testbed, which the package `ordermill` leaves out.
-  const names = [...productPackages(), 'testbed'];
+  const folders = [...productPackages().map((name) => `packages/${name}`), 'tools/testbed'];
+  const names = folders.map((folder) => basename(folder));
   embedSql();
   removeOthers(productDirectory, (file) => names.includes(file.split('/')[0] ?? ''));
-  for (const name of names) {
-    const [from, to] = [join(root, 'packages', name), join(productDirectory, name)];
+  for (const folder of folders) {
+    const from = join(root, folder);
+    const to = join(productDirectory, basename(folder));
     copy(join(from, 'package.json'), join(to, 'package.json'));
-    if (name === 'portal') continue;
+    if (folder === 'packages/portal') continue;
     const sources = filesIn(join(from, 'src')).filter((file) => /(?<!\.d)\.[cm]?ts$/.test(file));
     removeOthers(join(to, 'dist/src'), (file) => sources.includes(file.replace(/js(?:\.map)?$/, 'ts')));
-    const compile = compilerFor(name);
+    const compile = compilerFor(folder);
     for (const file of sources)
       errors.push(...(await compile(join(from, 'src', file), join(to, 'dist/src', file.replace(/ts$/, 'js')))));
   }
@@ -68,10 +70,10 @@ export const copyPortal = () => {
 /**
  * Returns a function that compiles a source of this package. The last line of its output is a hash of all inputs. So it is current exactly if
  * that line matches, whatever the times of the files are, and also after an interrupted build.
- * @type {(name: string) => (source: string, output: string) => Promise<string[]>}
+ * @type {(folder: string) => (source: string, output: string) => Promise<string[]>}
  */
-const compilerFor = (name) => {
-  const configuration = `packages/${name}/tsconfig.json`;
+const compilerFor = (folder) => {
+  const configuration = `${folder}/tsconfig.json`;
   const settings = fingerprint([
     configuration,
     'tsconfig.base.json',

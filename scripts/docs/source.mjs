@@ -1,9 +1,10 @@
 // @ts-check
 // Reads what the packages do not export from their source text. Paths begin below packages/.
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
 import { root } from '../shared/checkout.mjs';
+import { publishedPackages } from '../shared/workspaces.mjs';
 
 const packages = join(root, 'packages');
 
@@ -18,8 +19,8 @@ export const parse = (path) => ts.createSourceFile(path, readSource(path), ts.Sc
  * @type {(pattern: RegExp) => ts.SourceFile[]}
  */
 export const sourcesWith = (pattern) =>
-  readdirSync(packages)
-    .filter((name) => !['bench', 'chaos', 'portal', 'testbed'].includes(name) && existsSync(join(packages, name, 'src')))
+  publishedPackages()
+    .filter((name) => name !== 'portal')
     .flatMap((name) =>
       readdirSync(join(packages, name, 'src'), { recursive: true, encoding: 'utf8' }).map((file) => `${name}/src/${file}`),
     )

@@ -10,9 +10,9 @@ await bootstrap();
 const { openApi } = await import('../../packages/gateway/dist/src/docs/openapi.js');
 const { asyncApi } = await import('../../packages/gateway/dist/src/docs/asyncapi.js');
 const { asyncApiDocument, openApiDocument } = await import('../../packages/gateway/dist/test/docs/breaking-changes.js');
-const { archiveOf } = await import('../../packages/testbed/dist/src/releases/checkout.js');
-const { addRecord, archiveName, recordsDirectory } = await import('../../packages/testbed/dist/src/releases/records.js');
-const { usageOf } = await import('../../packages/testbed/dist/src/releases/usage.js');
+const { archiveOf } = await import('../../tools/testbed/dist/src/releases/checkout.js');
+const { addRecord, archiveName, recordsDirectory } = await import('../../tools/testbed/dist/src/releases/records.js');
+const { usageOf } = await import('../../tools/testbed/dist/src/releases/usage.js');
 
 const { version } = JSON.parse(readFileSync(join(root, 'lerna.json'), 'utf8'));
 try {

@@ -48,7 +48,7 @@ Usage: npm run bench -- [SUITE...] [--rounds N] [--size N] [--long] [--last-rele
   --last-release  shop, replicas, jobs, drain: also run the last release, and compare
   --pooler        shop, replicas: also run behind PgBouncer, and compare
   --json FILE     write the results to FILE
-  --write         replace the results of these suites in docs/benchmarks.md or packages/bench/README.md,
+  --write         replace the results of these suites in docs/benchmarks.md or tools/bench/README.md,
                   without the comparisons of --last-release and --pooler
   --help          show this
 
@@ -96,7 +96,7 @@ const optionsOrExit = () => {
 
 const writeDocuments = async (update) => {
   const { formatText } = await import('../shared/format.mjs');
-  for (const page of ['docs/benchmarks.md', 'packages/bench/README.md']) {
+  for (const page of ['docs/benchmarks.md', 'tools/bench/README.md']) {
     const filepath = join(root, page);
     const text = update(readFileSync(filepath, 'utf8'));
     writeFileSync(filepath, await formatText(filepath, text));
@@ -110,7 +110,7 @@ const main = async () => {
   await bootstrap();
   const { forgetShopSettings } = await import('../shared/shop-settings.mjs');
   forgetShopSettings();
-  const { hasBlock, runSuites, suites, updateDocument } = await import('../../packages/bench/dist/src/index.js');
+  const { hasBlock, runSuites, suites, updateDocument } = await import('../../tools/bench/dist/src/index.js');
   const stopping = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => stopping.abort());
   ignoreInterrupts();

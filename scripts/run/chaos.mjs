@@ -7,4 +7,4 @@ const { forgetShopSettings } = await import('../shared/shop-settings.mjs');
 forgetShopSettings();
 
 untilHandled(ignoreInterrupts);
-await import('../../packages/chaos/dist/src/main.js');
+await import('../../tools/chaos/dist/src/main.js');

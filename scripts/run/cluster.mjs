@@ -7,7 +7,7 @@ import { bootstrap } from '../build/bootstrap.mjs';
 import { fail, root } from '../shared/checkout.mjs';
 import { isInterrupted, onInterrupt, run } from '../shared/processes.mjs';
 
-const specs = readdirSync(join(root, 'packages/testbed/test/cluster'))
+const specs = readdirSync(join(root, 'tools/testbed/test/cluster'))
   .filter((file) => file.endsWith('.cluster.ts'))
   .map((file) => file.replace('.cluster.ts', ''));
 
@@ -80,7 +80,7 @@ const test = async () => {
     '20m',
     '--exit',
   ];
-  const files = chosen.map((name) => `packages/testbed/dist/test/cluster/${name}.cluster.js`);
+  const files = chosen.map((name) => `tools/testbed/dist/test/cluster/${name}.cluster.js`);
   return run(enter.command, [...enter.args, ...node, ...mocha, ...files], { cwd: root, env: enter.env });
 };
 

@@ -7,7 +7,6 @@ import { root } from './checkout.mjs';
  * @typedef {object} Manifest
  * @property {string} name
  * @property {string} version
- * @property {boolean} [private]
  * @property {unknown} [repository]
  * @property {Record<string, string>} [dependencies]
  * @property {Record<string, string>} [devDependencies]
@@ -17,15 +16,24 @@ import { root } from './checkout.mjs';
 
 export const scope = '@ordermill/';
 
-/** @type {(name: string) => string} */
-const manifestFileOf = (name) => join(root, 'packages', name, 'package.json');
-
-/** @type {(name: string) => Manifest} */
-export const manifestOf = (name) => JSON.parse(readFileSync(manifestFileOf(name), 'utf8'));
+/** @type {(folder: 'packages' | 'tools') => string[]} */
+const namesIn = (folder) =>
+  readdirSync(join(root, folder)).filter((name) => existsSync(join(root, folder, name, 'package.json')));
 
 /** @type {() => string[]} */
-export const publishedPackages = () =>
-  readdirSync(join(root, 'packages')).filter((name) => existsSync(manifestFileOf(name)) && !manifestOf(name).private);
+export const publishedPackages = () => namesIn('packages');
+
+/**
+ * The folders of all packages and tools, such as `packages/kernel` and `tools/bench`.
+ * @type {() => string[]}
+ */
+export const workspaces = () => [
+  ...namesIn('packages').map((name) => `packages/${name}`),
+  ...namesIn('tools').map((name) => `tools/${name}`),
+];
+
+/** @type {(name: string) => Manifest} */
+export const manifestOf = (name) => JSON.parse(readFileSync(join(root, 'packages', name, 'package.json'), 'utf8'));
 
 /**
  * These packages, and all packages of this repository that they need at run time.

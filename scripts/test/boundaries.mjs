@@ -1,15 +1,5 @@
 import { execFile } from 'node:child_process';
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  realpathSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
@@ -17,11 +7,10 @@ import rules from '../../.dependency-cruiser.mjs';
 import { root } from '../shared/checkout.mjs';
 import { allowed, filesOf, probes } from './boundary-probes.mjs';
 import { onInterrupt } from '../shared/processes.mjs';
+import { workspaces } from '../shared/workspaces.mjs';
 
 const CONFIGURATION = ['.dependency-cruiser.mjs', 'tsconfig.boundaries.json'];
 const cruiser = join(root, 'node_modules/dependency-cruiser/bin/dependency-cruise.mjs');
-
-const packagesIn = (tree) => readdirSync(join(tree, 'packages')).map((name) => `packages/${name}`);
 
 const cruise = async (tree, ...more) => {
   const args = [cruiser, '--config', join(tree, CONFIGURATION[0]), '--output-type', 'json', ...more];
@@ -36,17 +25,15 @@ const describe = ({ rule, from, to, cycle }) => {
 };
 
 const checkSources = async () => {
-  const paths = packagesIn(root).flatMap((path) =>
-    [`${path}/src`, `${path}/test`].filter((part) => existsSync(join(root, part))),
-  );
+  const paths = workspaces().flatMap((path) => [`${path}/src`, `${path}/test`].filter((part) => existsSync(join(root, part))));
   const { modules, summary } = await cruise(root, ...paths);
-  const unread = packagesIn(root).filter((path) => !modules.some(({ source }) => source.startsWith(`${path}/src/`)));
+  const unread = workspaces().filter((path) => !modules.some(({ source }) => source.startsWith(`${path}/src/`)));
   const problems = unread.map((path) => `nothing was read in ${path}/src`);
   return { modules: modules.length, problems: [...problems, ...summary.violations.map(describe)] };
 };
 
 const writeProbes = (tree) => {
-  for (const path of packagesIn(root)) {
+  for (const path of workspaces()) {
     cpSync(join(root, path, 'package.json'), join(tree, path, 'package.json'));
     cpSync(join(root, path, 'src'), join(tree, path, 'src'), { recursive: true });
   }

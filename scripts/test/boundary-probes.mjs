@@ -1,4 +1,7 @@
+import { posix } from 'node:path';
+
 // Each probe is a file that breaks one rule of .dependency-cruiser.mjs by importing `imports`. `extraFiles` are other files that it needs.
+// `directory` is relative to packages/.
 const probe = (rule, directory, imports, extraFiles = {}) => ({ rule, directory, imports, extraFiles });
 
 const importing = (specifier) => `import '${specifier}';\n`;
@@ -50,7 +53,7 @@ export const probes = [
   probe('programs-are-not-imported', 'gateway/src', ['@ordermill/probe-service'], {
     'packages/probe-service/src/index.ts': 'export {};\n',
   }),
-  probe('chaos-uses-processes', 'chaos/src', ['@ordermill/service-kit']),
+  probe('chaos-uses-processes', '../tools/chaos/src', ['@ordermill/service-kit']),
   probe('only-standalone-imports-gateway', 'order-core/src/adapters', ['@ordermill/gateway']),
   probe('service-programs-only-start', 'order-service/src', ['node:fs']),
   probe('service-programs-only-start', 'order-service/src', ['@ordermill/contracts']),
@@ -60,6 +63,8 @@ export const probes = [
     'packages/portal/src/index.ts': 'export {};\n',
   }),
   probe('packages-use-exports', 'order-core/src/adapters', ['../../../kernel/src/money.js']),
+  probe('packages-use-exports', '../tools/bench/src', ['../../../packages/kernel/src/money.js']),
+  probe('packages-use-exports', 'order-core/test', ['../../../tools/testbed/src/wait.js']),
   probe('no-cycles', 'order-core/src/adapters', ['./probe-cycle.js'], {
     'packages/order-core/src/adapters/probe-cycle.ts': (self) => importing(`./${self}.js`),
   }),
@@ -76,6 +81,7 @@ export const probes = [
   probe('nest-uses-public-eventing', 'nest/src', ['@ordermill/contracts']),
   probe('webhook-uses-public-eventing', 'webhook/src', ['@ordermill/eventing/event-sourcing']),
   probe('no-unresolvable', 'gateway/src', ['./nowhere.js']),
+  probe('no-unresolvable', '../tools/testbed/src', ['./nowhere.js']),
   probe('no-unresolvable', 'gateway/src', ['@ordermill/kernel/dist/src/money.js']),
 ];
 
@@ -99,7 +105,7 @@ export const allowed = [
   probe(undefined, 'console/src', ['@ordermill/http-kit', '@ordermill/eventing/internal', '@ordermill/kernel', 'amqplib', 'pg']),
   probe(undefined, 'http-kit/src', ['@ordermill/contracts/library']),
   probe(undefined, 'portal/src', ['react', '@ordermill/kernel', './app.js']),
-  probe(undefined, 'chaos/src', ['@ordermill/testbed', '@ordermill/eventing/testing', 'node:fs']),
+  probe(undefined, '../tools/chaos/src', ['@ordermill/testbed', '@ordermill/eventing/testing', 'node:fs']),
   probe(undefined, 'standalone/src', ['@ordermill/gateway', '@ordermill/order-core', 'node:fs']),
 ];
 
@@ -107,5 +113,8 @@ export const allowed = [
 export const filesOf = ({ directory, imports, extraFiles }, index) => {
   const name = `probe-${index}`;
   const extra = Object.entries(extraFiles).map(([path, text]) => [path, typeof text === 'function' ? text(name) : text]);
-  return [[`packages/${directory}/${name}.ts`, imports.length > 0 ? imports.map(importing).join('') : 'export {};\n'], ...extra];
+  return [
+    [posix.join('packages', directory, `${name}.ts`), imports.length > 0 ? imports.map(importing).join('') : 'export {};\n'],
+    ...extra,
+  ];
 };

@@ -78,7 +78,7 @@ Usage: npm test [-- STEP ... FILE ... OPTION ...]
 
   FILE             a spec or the end of its path, which runs whole, or a folder, whose long specs need the step "long"
   --grep TITLE     only tests whose title has this text or regular expression
-  --package NAME   only the specs in packages/NAME
+  --package NAME   only the specs in packages/NAME or tools/NAME
   --shard 1/3      only the first of three parts of the jobs, for CI on several machines
 
 Jobs run side by side. The output of a job is shown when it fails, or when it runs alone. To debug a spec, use npx mocha FILE.

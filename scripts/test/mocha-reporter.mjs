@@ -1,6 +1,6 @@
 import { relative } from 'node:path';
 import Mocha from 'mocha';
-import { listSkipReasons } from '../../packages/testbed/dist/src/skips.js';
+import { listSkipReasons } from '../../tools/testbed/dist/src/skips.js';
 import { sourceOf } from './selection.mjs';
 
 /**

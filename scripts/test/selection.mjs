@@ -2,14 +2,15 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, join, relative, resolve, sep } from 'node:path';
 import { fail, root } from '../shared/checkout.mjs';
+import { workspaces } from '../shared/workspaces.mjs';
 
 /**
  * Finds specs by their sources, because a compiled spec whose source was deleted must not run.
  * @type {() => string[]}
  */
 const allSpecs = () =>
-  readdirSync(join(root, 'packages'))
-    .map((name) => join(root, 'packages', name, 'test'))
+  workspaces()
+    .map((workspace) => join(root, workspace, 'test'))
     .filter(existsSync)
     .flatMap((directory) => readdirSync(directory, { recursive: true, encoding: 'utf8' }).map((path) => join(directory, path)))
     .filter((file) => file.endsWith('.spec.ts'));
@@ -19,8 +20,8 @@ const allSpecs = () =>
  * always runs, whereas the long specs of a folder run only with `withLong`.
  * @type {(paths: readonly string[], options: { packageName?: string | undefined, withLong: boolean }) => string[]}
  */
-export const findSpecs = (paths, { packageName = '', withLong }) => {
-  const specs = allSpecs().filter((file) => file.startsWith(join(root, 'packages', packageName, sep)));
+export const findSpecs = (paths, { packageName, withLong }) => {
+  const specs = allSpecs().filter((file) => packageName === undefined || basename(workspaceOf(file)) === packageName);
   const misnamed = specs.find((file) => levelOf(file) === undefined);
   if (misnamed) fail(`${relative(root, misnamed)} would never run. Name it NAME.LEVEL.spec.ts, with one of ${levels.join(', ')}`);
   if (paths.length === 0) return withLong ? specs : leaveOutLong(specs);
@@ -94,12 +95,18 @@ export const levelOf = (file) => {
 };
 
 /**
- * The file that the build writes for a source file of a package.
+ * The folder of the package or tool that has this file, such as `packages/kernel`.
+ * @type {(file: string) => string}
+ */
+export const workspaceOf = (file) => relative(root, file).split(sep).slice(0, 2).join('/');
+
+/**
+ * The file that the build writes for a source file of a package or tool.
  * @type {(source: string) => string}
  */
 export const compiledPathOf = (source) => {
-  const [name = '', ...rest] = relative(join(root, 'packages'), source).split(sep);
-  return join(root, 'packages', name, 'dist', ...rest).replace(/\.ts$/, '.js');
+  const workspace = join(root, workspaceOf(source));
+  return join(workspace, 'dist', relative(workspace, source)).replace(/\.ts$/, '.js');
 };
 
 /**

@@ -28,7 +28,7 @@ const reporter = join(root, 'scripts/test/mocha-reporter.mjs');
  * the checks, and the int specs of a package. The library has too many for that; like e2e and long specs, they are grouped by their folder below `test`.
  * @type {(level: string, path: string[]) => string}
  */
-const groupOf = (level, [name, _test, folder, ...rest]) => {
+const groupOf = (level, [_packagesOrTools, name, _test, folder, ...rest]) => {
   if (!needsServers(level)) return level;
   if (rest.length === 0 || (level === 'int' && name !== 'eventing')) return name;
   return `${name}/${folder}`;
@@ -187,7 +187,7 @@ const filterFor = (level, files, { grep, namedSpecs }, isTagged) => {
 const groupSpecs = (level, specs) => {
   const groups = new Map();
   for (const file of specs.filter((spec) => (level === 'versions' ? runsOnOtherVersions(spec) : levelOf(spec) === level))) {
-    const name = groupOf(level, relative(join(root, 'packages'), file).split(sep));
+    const name = groupOf(level, relative(root, file).split(sep));
     groups.set(name, [...(groups.get(name) ?? []), file]);
   }
   // Suites of one folder follow each other, because they may share a system.

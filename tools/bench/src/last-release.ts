@@ -10,6 +10,6 @@ export const copyIntoRelease = (release: string): URL => {
   const copy = join(unpackRelease(release), 'bench');
   if (!existsSync(copy))
     for (const path of ['package.json', 'dist/src'])
-      cpSync(join(repository, 'packages/bench', path), join(copy, path), { recursive: true });
+      cpSync(join(repository, 'tools/bench', path), join(copy, path), { recursive: true });
   return pathToFileURL(join(copy, 'dist/src/'));
 };

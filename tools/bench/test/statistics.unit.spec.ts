@@ -66,7 +66,7 @@ describe('statistics of benchmarks', () => {
   });
 
   it('have their place on exactly one page', () => {
-    const pages = ['docs/benchmarks.md', 'packages/bench/README.md'].map((page) => readFileSync(join(repository, page), 'utf8'));
+    const pages = ['docs/benchmarks.md', 'tools/bench/README.md'].map((page) => readFileSync(join(repository, page), 'utf8'));
     for (const suite of Object.keys(suites))
       expect(
         pages.filter((page) => hasBlock(page, suite)),

@@ -14,7 +14,7 @@ export const hasImage = (image: string): Promise<boolean> => succeeds(outputOf('
 export const provideBaseImages = async (): Promise<string> => {
   for (const image of Object.values(baseImages)) {
     if ((await hasImage(image)) || (await succeeds(outputOf('docker', ['pull', '--quiet', image])))) continue;
-    await outputOf(join(repository, 'packages/testbed/src/debian-images.sh'), [replacementPrefix]);
+    await outputOf(join(repository, 'tools/testbed/src/debian-images.sh'), [replacementPrefix]);
     return replacementPrefix;
   }
   return '';

@@ -7,7 +7,7 @@ import { fromCondaForge } from './programs/conda-forge.js';
 import { requireProgram } from './programs/provide.js';
 import { repository } from './releases/records.js';
 
-const script = join(repository, 'packages/testbed/src/cluster.sh');
+const script = join(repository, 'tools/testbed/src/cluster.sh');
 // The folder is fixed, so that a run finds a cluster that a killed run has left.
 const folder = join(repository, '.artifacts');
 

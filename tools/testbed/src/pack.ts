@@ -4,12 +4,11 @@ import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
-const packages = fileURLToPath(new URL('../../../', import.meta.url));
+const packages = fileURLToPath(new URL('../../../../packages/', import.meta.url));
 
 interface Manifest {
   readonly name: string;
   readonly version: string;
-  readonly private?: boolean;
   /** Programs, such as the command line, export nothing. */
   readonly exports?: Readonly<Record<string, string | object>>;
   readonly bin?: Readonly<Record<string, string>>;
@@ -20,8 +19,7 @@ export const publishedPackages = (): readonly Manifest[] => {
   const paths = readdirSync(packages)
     .map((name) => join(packages, name, 'package.json'))
     .filter(existsSync);
-  const manifests = paths.map((path) => JSON.parse(readFileSync(path, 'utf8')) as Manifest);
-  return manifests.filter((manifest) => !manifest.private);
+  return paths.map((path) => JSON.parse(readFileSync(path, 'utf8')) as Manifest);
 };
 
 /**

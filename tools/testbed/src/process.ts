@@ -1,6 +1,8 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { EventEmitter, once } from 'node:events';
-import { fileURLToPath } from 'node:url';
+import { existsSync, realpathSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
 import { guardChild } from './guard.js';
 
 export type Environment = Readonly<Record<string, string>>;
@@ -29,8 +31,13 @@ export const stopPrograms = async (): Promise<void> => {
   );
 };
 
-/** The main program of a package of this repository. */
-export const mainOf = (name: string): string => fileURLToPath(new URL(`../../../${name}/dist/src/main.js`, import.meta.url));
+/** The main program of a package or tool. It is found by name, so that each of the two builds runs its own programs. */
+export const mainOf = (name: string): string => {
+  const folders = createRequire(import.meta.url).resolve.paths(`@ordermill/${name}`) ?? [];
+  const found = folders.map((folder) => join(folder, '@ordermill', name)).find(existsSync);
+  if (found === undefined) throw new Error(`@ordermill/${name} is not installed. Run npm run build.`);
+  return join(realpathSync(found), 'dist/src/main.js');
+};
 
 /** Runs a Node.js program with this environment only, and without a rate limit. */
 export const startProgram = (file: string, env: Environment, args: readonly string[] = []): Program => {

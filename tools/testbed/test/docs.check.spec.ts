@@ -9,16 +9,19 @@ import { expect } from 'chai';
 const root = fileURLToPath(new URL('../../../../', import.meta.url));
 const read = (path: string): Promise<string> => readFile(join(root, path), 'utf8');
 
+const listFolder = async (folder: string): Promise<readonly string[]> =>
+  (await readdir(join(root, folder))).map((name) => `${folder}/${name}`);
+
+const workspaces = [...(await listFolder('packages')), ...(await listFolder('tools'))];
+
 /** All pages that people read, by path. */
 const pages = async (): Promise<readonly string[]> => {
   const docs = await readdir(join(root, 'docs'), { recursive: true });
-  const packages = await readdir(join(root, 'packages'));
-  const examples = await readdir(join(root, 'examples'));
+  const withReadme = ['packages', 'tools', ...workspaces, ...(await listFolder('examples'))];
   const all = [
     ...(await readdir(root)),
     ...docs.map((name) => `docs/${name}`),
-    ...packages.map((name) => `packages/${name}/README.md`),
-    ...examples.map((name) => `examples/${name}/README.md`),
+    ...withReadme.map((folder) => `${folder}/README.md`),
   ];
   return all.filter((path) => path.endsWith('.md') && existsSync(join(root, path)));
 };
@@ -41,8 +44,7 @@ const exists = async (address: string): Promise<boolean> => {
 
 /** The files whose messages, alerts and comments may name a page of the manual. */
 const sources = async (): Promise<readonly string[]> => {
-  const packages = await readdir(join(root, 'packages'));
-  const folders = ['docker', 'scripts', ...packages.map((name) => `packages/${name}/src`)];
+  const folders = ['docker', 'scripts', ...workspaces.map((folder) => `${folder}/src`)];
   const files: string[] = [];
   for (const folder of folders.filter((path) => existsSync(join(root, path)))) {
     const names = await readdir(join(root, folder), { recursive: true });

@@ -1,10 +1,10 @@
 import { readdir, readFile } from 'node:fs/promises';
-import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { basename, join } from 'node:path';
 import { expect } from 'chai';
+import { repository } from '../src/index.js';
+import { publishedPackages } from '../src/pack.js';
 
-const packages = fileURLToPath(new URL('../../../', import.meta.url));
-const neverUnderJest = new Set(['bench', 'chaos', 'portal', 'testbed']);
+const packages = join(repository, 'packages');
 const sharedRules = new Set(['kernel/src/domain-error.ts', 'eventing/src/core/realms.ts']);
 const boundToOneRealm =
   /instanceof (Error|AggregateError|Promise|Date|Object|Array|Uint8Array|ArrayBuffer|Map|Set|RegExp|Function)\b/g;
@@ -12,8 +12,9 @@ const boundToOneRealm =
 describe('The published packages', () => {
   it("do not use instanceof for built-in classes, which fails for Node's own values under Jest", async () => {
     const found: string[] = [];
-    for (const name of await readdir(packages)) {
-      if (neverUnderJest.has(name) || name.startsWith('.')) continue;
+    for (const name of publishedPackages().map((manifest) => basename(manifest.name))) {
+      // The portal runs in a browser.
+      if (name === 'portal') continue;
       for (const file of await readdir(join(packages, name, 'src'), { recursive: true })) {
         const path = join(name, 'src', file);
         if (!/\.c?ts$/.test(path) || sharedRules.has(path)) continue;

@@ -6,7 +6,7 @@ import { asyncApi } from '../../src/docs/asyncapi.js';
 import { openApi } from '../../src/docs/openapi.js';
 import { asyncApiBreaks, openApiBreaks } from './breaking-changes.js';
 
-const records = fileURLToPath(new URL('../../../../testbed/test/releases/records/', import.meta.url));
+const records = fileURLToPath(new URL('../../../../../tools/testbed/test/releases/records/', import.meta.url));
 const released = (file: string): unknown => JSON.parse(readFileSync(join(records, file), 'utf8'));
 const http = openApi();
 const events = asyncApi();

@@ -41,7 +41,7 @@ describe('A route that Ordermill adds after 0.4.0', () => {
   });
 
   it('is never reserved, because the reserved routes are exactly those of 0.4.0', async () => {
-    const record = await readFile(join(repository, 'packages/testbed/test/releases/records/0.4.0/openapi.json'), 'utf8');
+    const record = await readFile(join(repository, 'tools/testbed/test/releases/records/0.4.0/openapi.json'), 'utf8');
     const released = Object.entries((JSON.parse(record) as { paths: Record<string, object> }).paths)
       .filter(([path]) => /^\/api\/(?!ops)/.test(path))
       .flatMap(([path, methods]) =>

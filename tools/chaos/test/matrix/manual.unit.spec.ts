@@ -7,7 +7,7 @@ const page = readFileSync(new URL('../../../README.md', import.meta.url), 'utf8'
 /** A row without its padding. */
 const cellsIn = (line: string): string[] => line.split('|').map((cell) => cell.trim().replace(/^-+$/, '---'));
 
-describe('packages/chaos/README.md', () => {
+describe('tools/chaos/README.md', () => {
   it('shows the crash matrix as it is run', () => {
     const lines = page.split('\n').map(cellsIn);
     const [header, ...rows] = renderMatrix().map(cellsIn);

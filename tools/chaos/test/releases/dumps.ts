@@ -36,7 +36,7 @@ interface Header<Notes> {
 }
 
 export const dumpPath = ({ name }: Scenario<unknown>, release: string): string =>
-  join(repository, 'packages/chaos/test/releases/dumps', release, `${name}.sql`);
+  join(repository, 'tools/chaos/test/releases/dumps', release, `${name}.sql`);
 
 /**
  * Fills empty servers with what a release has left. The release itself runs only to leave messages in RabbitMQ, or if it is so new that it

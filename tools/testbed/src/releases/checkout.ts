@@ -2,11 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-const developmentOnly = new Set(['bench', 'chaos', 'testbed']);
-
 const packagesOf = (checkout: string): readonly string[] =>
   readdirSync(join(checkout, 'packages'))
-    .filter((name) => !developmentOnly.has(name))
     .map((name) => `packages/${name}`)
     .filter((path) => existsSync(join(checkout, path, 'package.json')));
 

@@ -17,7 +17,7 @@ import { fileURLToPath } from 'node:url';
 export const repository = fileURLToPath(new URL('../../../../../', import.meta.url));
 
 /** Has one folder for each release, and the checksums of their files. */
-export const recordsDirectory = join(repository, 'packages/testbed/test/releases/records');
+export const recordsDirectory = join(repository, 'tools/testbed/test/releases/records');
 
 const checksums = 'SHA256SUMS';
 export const archiveName = 'packages.tar.gz';

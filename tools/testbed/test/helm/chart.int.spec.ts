@@ -18,7 +18,7 @@ const run = promisify(execFile);
 const root = fileURLToPath(new URL('../../../../../', import.meta.url));
 const chart = `${root}docker/helm`;
 const production = ['--values', `${chart}/values-production.yaml`];
-const ownShop = ['--values', `${root}packages/testbed/test/helm/own-shop-values.yaml`];
+const ownShop = ['--values', `${root}tools/testbed/test/helm/own-shop-values.yaml`];
 
 describe('the Helm chart @long', () => {
   let helm: string;
@@ -168,7 +168,7 @@ const withoutRepetitions = (rendered: string): string =>
     .join('');
 
 const compareWithSnapshot = async (name: string, rendered: string): Promise<void> => {
-  const snapshot = `${root}packages/testbed/test/helm/${name}.yaml`;
+  const snapshot = `${root}tools/testbed/test/helm/${name}.yaml`;
   const actual = `${root}.artifacts/helm-${name}.yaml`;
   await mkdir(dirname(actual), { recursive: true });
   await writeFile(actual, withoutRepetitions(rendered).replaceAll(/\b[A-Za-z0-9]{32}\b/g, 'GENERATED-PASSWORD'));

@@ -6,14 +6,12 @@ import { repository, startProgram, stopPrograms, temporaryDirectory } from '../.
 import { readJson } from '../../src/releases/checkout.js';
 
 interface Manifest {
-  readonly private?: boolean;
   readonly bin?: string | Readonly<Record<string, string>>;
 }
 
 const programsOf = (folder: string): readonly string[] => {
   if (!existsSync(join(repository, folder, 'package.json'))) return [];
-  const { private: isPrivate, bin = {} } = readJson(repository, folder, 'package.json') as Manifest;
-  if (isPrivate) return [];
+  const { bin = {} } = readJson(repository, folder, 'package.json') as Manifest;
   return (typeof bin === 'string' ? [bin] : Object.values(bin)).map((file) => join(folder, file));
 };
 
