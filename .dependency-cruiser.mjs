@@ -188,7 +188,7 @@ const eventingLayers = [
   ['transports'],
   ['consumers'],
   ['runtime'],
-  ['cron', 'jobs', 'sagas', 'replays', 'event-sourcing'],
+  ['features/cron', 'features/jobs', 'features/sagas', 'features/replays', 'event-sourcing'],
 ];
 
 const eventingFolders = eventingLayers.flatMap((folders, index) =>

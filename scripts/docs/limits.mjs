@@ -25,7 +25,7 @@ const limits = {
     ],
     ['Error in the headers of a dead letter', 'eventing/transports/rabbitmq/messages maxBytes.error', 'KiB', 'Cut'],
     ['Stack in the headers of a dead letter', 'eventing/transports/rabbitmq/messages maxBytes.stack', 'KiB', 'Cut'],
-    ['Result of a tracked job, as JSON', 'eventing/jobs/tracker maxResultBytes', 'KiB', 'Stored as null, and reported'],
+    ['Result of a tracked job, as JSON', 'eventing/features/jobs/tracker maxResultBytes', 'KiB', 'Stored as null, and reported'],
   ],
   requests: [
     ['Items of an order', 'contracts/api/order-details mostItems', '', 'Status 400'],

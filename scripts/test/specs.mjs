@@ -25,11 +25,13 @@ const reporter = join(root, 'scripts/test/mocha-reporter.mjs');
 
 /**
  * Specs of one group share a process, and so its loaded modules and the systems that it starts. All unit specs are one group, and so are
- * the checks, and the int specs of a package. The library has too many for that; like e2e and long specs, they are grouped by their folder below `test`.
+ * the checks, and the int specs of a package. The library has too many for that; like e2e and long specs, they are grouped by their folder below `test`
+ * or `test/features`.
  * @type {(level: string, path: string[]) => string}
  */
-const groupOf = (level, [_packagesOrTools, name, _test, folder, ...rest]) => {
+const groupOf = (level, [_packagesOrTools, name, _test, ...path]) => {
   if (!needsServers(level)) return level;
+  const [folder, ...rest] = path[0] === 'features' ? path.slice(1) : path;
   if (rest.length === 0 || (level === 'int' && name !== 'eventing')) return name;
   return `${name}/${folder}`;
 };

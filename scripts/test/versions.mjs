@@ -13,7 +13,7 @@ export const otherVersions = `PostgreSQL ${versions.postgres}, RabbitMQ ${versio
 export const runsOnOtherVersions = (spec) => {
   const path = relative(join(root, 'packages'), spec);
   // Replays have only long specs, and the permissions of RabbitMQ's accounts differ between its versions.
-  if (path.startsWith('eventing/test/replays/') || basename(path).startsWith('administered.')) return true;
+  if (path.startsWith('eventing/test/features/replays/') || basename(path).startsWith('administered.')) return true;
   return path.startsWith('eventing/') && levelOf(spec) !== 'long';
 };
 

@@ -1,7 +1,7 @@
 import type { HandlerList, HandlerService } from './consumers/handler-list.js';
 import { checkFunction } from './core/checks.js';
 import { InvalidValue } from './core/validation.js';
-import { DeclaredSchedules } from './cron/declared-schedules.js';
+import { DeclaredSchedules } from './features/cron/declared-schedules.js';
 import type { CronOptions, DeadLetterHandler } from './engine/consumer-types.js';
 import type { Middleware } from './engine/middleware.js';
 

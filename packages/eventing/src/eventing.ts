@@ -28,7 +28,7 @@ import type { CloudEvent } from './core/event.js';
 import type { WithExtensions } from './core/extensions.js';
 import type { Problem } from './core/ports.js';
 import { InvalidValue, type Schema } from './core/validation.js';
-import { firstRunOf } from './cron/repeating-timers.js';
+import { firstRunOf } from './features/cron/repeating-timers.js';
 import { DeclaredConsumer } from './declared-consumer.js';
 import type {
   ConsumerOptions,
@@ -46,8 +46,8 @@ import type {
 import { HandlerScope } from './engine/handler-scope.js';
 import type { Middleware } from './engine/middleware.js';
 import type { ServiceRuntime } from './features.js';
-import type { EraseFilter } from './jobs/erase-filter.js';
-import { eraseEvents, type EraseResult } from './jobs/erase.js';
+import type { EraseFilter } from './features/jobs/erase-filter.js';
+import { eraseEvents, type EraseResult } from './features/jobs/erase.js';
 import {
   cancelJobIn,
   expectKnown,
@@ -58,14 +58,14 @@ import {
   type JobStatus,
   type JobStatusOf,
   notTracked,
-} from './jobs/results.js';
-import { readJob } from './jobs/waiting.js';
+} from './features/jobs/results.js';
+import { readJob } from './features/jobs/waiting.js';
 import type { ServiceLog, Written } from './outbox/log.js';
 import { pauseConsumer, type PauseOptions, resumeConsumer } from './postgres/pauses.js';
 import { explainMissingSchema } from './postgres/schema-errors.js';
 import { PostgresDeadLetterStore } from './queue/dead-letters.js';
 import { checkNoneHeld } from './queue/held-subjects.js';
-import { replayEvents, type ReplayOptions, type ReplayResult } from './replays/replay.js';
+import { replayEvents, type ReplayOptions, type ReplayResult } from './features/replays/replay.js';
 import { Clock } from './runtime/clock.js';
 import { unlessTimersAreFake } from './runtime/fake-timers.js';
 import { findConsumer } from './runtime/find-consumer.js';
@@ -86,8 +86,8 @@ import type { Runtime } from './runtime/runtime.js';
 import { type Running, shutDown } from './runtime/shutdown.js';
 import { type EventingStatus, readStoredStatus } from './runtime/status.js';
 import { Writer } from './runtime/writer.js';
-import { checkSaga, DeclaredSaga } from './sagas/declared-saga.js';
-import type { Saga, SagaOptions, StrictSaga } from './sagas/saga.js';
+import { checkSaga, DeclaredSaga } from './features/sagas/declared-saga.js';
+import type { Saga, SagaOptions, StrictSaga } from './features/sagas/saga.js';
 import { LocalBus } from './transports/in-process/local-bus.js';
 
 /** With `strict: true`, the service can only publish, schedule and handle the event types that the option `events` lists. */

@@ -1,15 +1,15 @@
 import type { ConsumerInput } from './consumers/consumer-input.js';
 import type { DatabaseClient } from './core/database-client.js';
 import type { OnError } from './core/errors.js';
-import { repeatingTimersFeature } from './cron/repeating-timers.js';
-import { type DeclaredSchedule, Schedules } from './cron/schedules.js';
-import { jobsFeatures, type JobsOfConsumer, removeJobs } from './jobs/feature.js';
-import { cancelReplaysTo } from './replays/replay-rows.js';
-import { Replayer } from './replays/replayer.js';
+import { repeatingTimersFeature } from './features/cron/repeating-timers.js';
+import { type DeclaredSchedule, Schedules } from './features/cron/schedules.js';
+import { jobsFeatures, type JobsOfConsumer, removeJobs } from './features/jobs/feature.js';
+import { cancelReplaysTo } from './features/replays/replay-rows.js';
+import { Replayer } from './features/replays/replayer.js';
 import { Runtime, type RuntimeOptions } from './runtime/runtime.js';
 import { removeSubscription } from './runtime/subscriptions.js';
-import { sagasFeature } from './sagas/feature.js';
-import { removeSagas } from './sagas/stored-sagas.js';
+import { sagasFeature } from './features/sagas/feature.js';
+import { removeSagas } from './features/sagas/stored-sagas.js';
 
 // The one place that registers the features with the runtime.
 

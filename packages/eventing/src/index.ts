@@ -14,9 +14,9 @@ export type {
   NewTimerIn,
   TimerToSchedule,
 } from './consumers/new-events.js';
-export type { EraseFilter } from './jobs/erase-filter.js';
-export type { EraseResult } from './jobs/erase.js';
-export type { JobId, JobQuery, JobStatus, JobStatusOf } from './jobs/results.js';
+export type { EraseFilter } from './features/jobs/erase-filter.js';
+export type { EraseResult } from './features/jobs/erase.js';
+export type { JobId, JobQuery, JobStatus, JobStatusOf } from './features/jobs/results.js';
 export type { EventingStatus } from './runtime/status.js';
 export type {
   EventOf,
@@ -30,7 +30,7 @@ export type {
 } from './consumers/strict.js';
 export { PermanentError } from './engine/failures.js';
 export { RetryAfter, type RetryAfterOptions } from './engine/retry-after.js';
-export type { ReplayOptions, ReplayResult } from './replays/replay.js';
+export type { ReplayOptions, ReplayResult } from './features/replays/replay.js';
 export type { PauseOptions } from './postgres/pauses.js';
 export type { MessageProperties, Problem } from './core/ports.js';
 export type {
@@ -82,5 +82,5 @@ export type {
   StateToRead,
   StateToStore,
   StrictSaga,
-} from './sagas/saga.js';
+} from './features/sagas/saga.js';
 export * from './legacy/exports.js';

@@ -40,7 +40,7 @@ export { schemaVersions } from '../postgres/schema.js';
 export { discardRefusedEvent, listRefusedEvents, type StoredRefusal } from '../outbox/refused-events.js';
 export { readRelayProblems, readRelayStatus } from '../outbox/relay-status.js';
 export { isNestedTooDeep, maxNesting, testShopPrefix } from '../core/validation.js';
-export { listSchedules, runScheduleNow, type StoredSchedule } from '../cron/schedule-rows.js';
+export { listSchedules, runScheduleNow, type StoredSchedule } from '../features/cron/schedule-rows.js';
 export { firstRows } from '../postgres/sql.js';
 export {
   cancelTimer,
@@ -50,13 +50,13 @@ export {
   type StoredTimer,
   type TimerFilter,
 } from '../queue/stored-timers.js';
-export { keyPrefixOf } from '../sagas/names.js';
-export { countSagas, listSagas, readSaga, requestSagaFailure } from '../sagas/stored-sagas.js';
-export type { SagaCount, SagaDetails, SagaFilter, StoredSaga } from '../sagas/stored-sagas.js';
-export { planReplay } from '../replays/replay.js';
-export { cancelReplay, findReplay, listReplays, type Replay, storeReplay } from '../replays/replay-rows.js';
-export { cancelJobIn } from '../jobs/results.js';
-export { readJob } from '../jobs/waiting.js';
+export { keyPrefixOf } from '../features/sagas/names.js';
+export { countSagas, listSagas, readSaga, requestSagaFailure } from '../features/sagas/stored-sagas.js';
+export type { SagaCount, SagaDetails, SagaFilter, StoredSaga } from '../features/sagas/stored-sagas.js';
+export { planReplay } from '../features/replays/replay.js';
+export { cancelReplay, findReplay, listReplays, type Replay, storeReplay } from '../features/replays/replay-rows.js';
+export { cancelJobIn } from '../features/jobs/results.js';
+export { readJob } from '../features/jobs/waiting.js';
 export { HandlerTimeout } from '../engine/attempt.js';
 export { readOldTransactionProblems } from '../postgres/old-transactions.js';
 export { MissingConsumers } from '../runtime/missing-consumers.js';
@@ -64,5 +64,11 @@ export { readReportedProblems } from '../runtime/problem-reporter.js';
 export { isRateLimited } from '../postgres/rates.js';
 export { DatabaseOfOtherService } from './migrations.js';
 export type { Checkpoint } from '../outbox/log-mark.js';
-export { type EventKey, findCheckpointBefore, readEventKeys, readPublishedKeys, storeReplaysOf } from '../replays/event-keys.js';
+export {
+  type EventKey,
+  findCheckpointBefore,
+  readEventKeys,
+  readPublishedKeys,
+  storeReplaysOf,
+} from '../features/replays/event-keys.js';
 export { readInFlight } from '../runtime/in-flight.js';

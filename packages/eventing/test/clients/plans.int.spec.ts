@@ -3,7 +3,7 @@ import pg from 'pg';
 import { fromPg } from '../../src/clients/pg.js';
 import { planForLargeTables } from '../../src/clients/pg-plans.js';
 import { pageAt } from '../../src/outbox/log-scan.js';
-import { withServices } from '../jobs/support.js';
+import { withServices } from '../features/jobs/support.js';
 import { subjects, writeEffect } from '../support/services.js';
 import { divide, keptPlans, withConnection } from './kept-plans.js';
 

@@ -2,7 +2,7 @@ import { programOrSkip, startPgbouncer, until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';
 import { fromPg } from '../../src/clients/pg.js';
-import { withServices } from '../jobs/support.js';
+import { withServices } from '../features/jobs/support.js';
 import { subjects, writeEffect } from '../support/services.js';
 import { divide, keptPlans, withConnection } from './kept-plans.js';
 

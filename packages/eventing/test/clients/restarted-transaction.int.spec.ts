@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { withServices } from '../jobs/support.js';
+import { withServices } from '../features/jobs/support.js';
 import { writeEffect } from '../support/services.js';
 
 describe('A handler that rolls back and begins a new transaction in one query', () => {

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import pg from 'pg';
 import { fromPg } from '../../src/clients/pg.js';
 import { PermanentError } from '../../src/index.js';
-import { withServices } from '../jobs/support.js';
+import { withServices } from '../features/jobs/support.js';
 import { countOf, subjects, textOf, writeEffect } from '../support/services.js';
 
 type Send = (...args: unknown[]) => unknown;

@@ -1,4 +1,4 @@
-import { withServices } from '../jobs/support.js';
+import { withServices } from '../features/jobs/support.js';
 import { transports } from '../support/services.js';
 import { checkOrderUnderFaults } from './order-under-faults.js';
 

@@ -2,7 +2,7 @@ import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { z } from 'zod';
 import { type ErrorContext, InvalidValue } from '../../src/index.js';
-import { yearly } from '../cron/report-schedule.js';
+import { yearly } from '../features/cron/report-schedule.js';
 import { Services, transports, writeEffect } from '../support/services.js';
 
 const text = z.object({ text: z.string() });

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
-import { yearly } from '../cron/report-schedule.js';
+import { yearly } from '../features/cron/report-schedule.js';
 import { gate, Services, subjects, writeEffect, countOf } from '../support/services.js';
 
 /** Work that waits for this long without a reason is a stall. */

@@ -4,7 +4,7 @@ import pg from 'pg';
 import { fromPg } from '../../src/clients/pg.js';
 import { type DatabaseClient, PermanentError } from '../../src/index.js';
 import { terminateBackend } from '../../src/postgres/backends.js';
-import { publish, untilOneWaits, withServices } from '../jobs/support.js';
+import { publish, untilOneWaits, withServices } from '../features/jobs/support.js';
 import { countOf, gate, type Services, textOf, writeEffect } from '../support/services.js';
 
 type Handler = (name: string, tx: pg.PoolClient) => unknown;

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { schemaVersions } from '../../src/postgres/schema.js';
-import { withServices } from '../jobs/support.js';
+import { withServices } from '../features/jobs/support.js';
 import type { Services } from '../support/services.js';
 
 const version10 = schemaVersions[9]?.join(';\n') ?? '';

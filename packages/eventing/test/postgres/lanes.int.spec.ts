@@ -1,6 +1,6 @@
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
-import { withServices } from '../jobs/support.js';
+import { withServices } from '../features/jobs/support.js';
 import { countOf, type Services } from '../support/services.js';
 
 /** Adds a sorted job with the subject `report` to each group. */

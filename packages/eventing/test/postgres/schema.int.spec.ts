@@ -5,7 +5,7 @@ import { fromPg } from '../../src/clients/pg.js';
 import type { Statement } from '../../src/index.js';
 import { migrateSchema } from '../../src/postgres/migrate.js';
 import { schemaVersions } from '../../src/postgres/schema.js';
-import { publish, type Shop, withServices } from '../jobs/support.js';
+import { publish, type Shop, withServices } from '../features/jobs/support.js';
 import { countOf, Services, writeEffect } from '../support/services.js';
 import { describeSchema } from './schema-file.js';
 

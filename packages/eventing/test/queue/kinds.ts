@@ -1,6 +1,6 @@
 import type pg from 'pg';
 import type { Eventing, HandlingOptions } from '../../src/index.js';
-import { runScheduleNow } from '../../src/cron/schedule-rows.js';
+import { runScheduleNow } from '../../src/features/cron/schedule-rows.js';
 import { Services } from '../support/services.js';
 
 type Service = Eventing<pg.PoolClient>;

@@ -4,7 +4,7 @@ import type { Statement } from '../../src/index.js';
 import { ClaimLoop } from '../../src/queue/claim-loop.js';
 import { LaneSorter } from '../../src/queue/lane-sorter.js';
 import { testEvent } from '../../src/testing/conformance/fixtures.js';
-import { withServices } from '../jobs/support.js';
+import { withServices } from '../features/jobs/support.js';
 import { countOf, gate, type Services } from '../support/services.js';
 
 const pageSize = 500;

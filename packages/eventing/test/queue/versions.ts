@@ -1,4 +1,4 @@
-import { listSchedules } from '../../src/cron/schedule-rows.js';
+import { listSchedules } from '../../src/features/cron/schedule-rows.js';
 import { countOf, type Services, writeEffect } from '../support/services.js';
 
 /** An instance of a version of the service that declares these settings. */

@@ -1,9 +1,9 @@
-import { HandlerList, type HandlerService, timersWork } from '../consumers/handler-list.js';
-import { anything, type Checks, mustBe, onlyFields } from '../core/checks.js';
-import { EventTypes } from '../core/event-types.js';
-import { checkText, InvalidValue } from '../core/validation.js';
-import type { CronOptions } from '../engine/consumer-types.js';
-import type { TransactionInbox } from '../postgres/inbox.js';
+import { HandlerList, type HandlerService, timersWork } from '../../consumers/handler-list.js';
+import { anything, type Checks, mustBe, onlyFields } from '../../core/checks.js';
+import { EventTypes } from '../../core/event-types.js';
+import { checkText, InvalidValue } from '../../core/validation.js';
+import type { CronOptions } from '../../engine/consumer-types.js';
+import type { TransactionInbox } from '../../postgres/inbox.js';
 import { checkTimes, type ScheduleDefinition } from './planned-times.js';
 import type { DeclaredSchedule } from './schedules.js';
 

@@ -1,6 +1,6 @@
 import { Cron } from 'croner';
-import { InvalidValue } from '../core/validation.js';
-import type { CronOptions } from '../engine/consumer-types.js';
+import { InvalidValue } from '../../core/validation.js';
+import type { CronOptions } from '../../engine/consumer-types.js';
 
 // All times are milliseconds since 1970.
 

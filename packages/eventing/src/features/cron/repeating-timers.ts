@@ -1,15 +1,15 @@
-import type { NewRepeatingTimer, NewTimer } from '../consumers/new-events.js';
-import type { ConsumerContext } from '../consumers/sources.js';
-import { anything, onlyFields } from '../core/checks.js';
-import { batched } from '../core/collections.js';
-import { type CloudEvent, newId } from '../core/event.js';
-import { done, type Envelope, type Message, type Outcome, type Processor } from '../core/ports.js';
-import { checkText, InvalidValue } from '../core/validation.js';
-import { afterOutage } from '../engine/uncounted-retries.js';
-import { millisecondsOf } from '../postgres/sql.js';
-import { storeDeadLetter } from '../queue/dead-letters.js';
-import { replaceRun } from '../queue/timer-changes.js';
-import type { Feature, RuntimeContext } from '../runtime/parts.js';
+import type { NewRepeatingTimer, NewTimer } from '../../consumers/new-events.js';
+import type { ConsumerContext } from '../../consumers/sources.js';
+import { anything, onlyFields } from '../../core/checks.js';
+import { batched } from '../../core/collections.js';
+import { type CloudEvent, newId } from '../../core/event.js';
+import { done, type Envelope, type Message, type Outcome, type Processor } from '../../core/ports.js';
+import { checkText, InvalidValue } from '../../core/validation.js';
+import { afterOutage } from '../../engine/uncounted-retries.js';
+import { millisecondsOf } from '../../postgres/sql.js';
+import { storeDeadLetter } from '../../queue/dead-letters.js';
+import { replaceRun } from '../../queue/timer-changes.js';
+import type { Feature, RuntimeContext } from '../../runtime/parts.js';
 import { checkTimes, planOf, timesOf } from './planned-times.js';
 
 type Repeat = NonNullable<Envelope['repeat']>;

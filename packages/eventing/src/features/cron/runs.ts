@@ -1,8 +1,8 @@
-import { encodeEvent } from '../core/codec.js';
-import type { Queryable } from '../core/database-client.js';
-import { dataSchemaOf, scheduleSource } from '../core/event.js';
-import { isUnclaimed, millisecondsOf, uuidOf } from '../postgres/sql.js';
-import { type QueueTable, usualClaimMs } from '../queue/table.js';
+import { encodeEvent } from '../../core/codec.js';
+import type { Queryable } from '../../core/database-client.js';
+import { dataSchemaOf, scheduleSource } from '../../core/event.js';
+import { isUnclaimed, millisecondsOf, uuidOf } from '../../postgres/sql.js';
+import { type QueueTable, usualClaimMs } from '../../queue/table.js';
 import { planOf, type ScheduleDefinition } from './planned-times.js';
 import { dueAt, hasNameIn } from './schedule-rows.js';
 

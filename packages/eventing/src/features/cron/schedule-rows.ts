@@ -1,7 +1,7 @@
-import type { Queryable } from '../core/database-client.js';
-import type { Expiry } from '../outbox/retention.js';
-import { isAlive } from '../postgres/instances.js';
-import { isoTextOf, isUnclaimed, literalOf, millisecondsOf } from '../postgres/sql.js';
+import type { Queryable } from '../../core/database-client.js';
+import type { Expiry } from '../../outbox/retention.js';
+import { isAlive } from '../../postgres/instances.js';
+import { isoTextOf, isUnclaimed, literalOf, millisecondsOf } from '../../postgres/sql.js';
 import { type ScheduleDefinition, timesOf } from './planned-times.js';
 
 // A row of eventing.schedules keeps its pending planned times in `runs`. The first of them is running, or waiting until `retry_at`. `next_run` is

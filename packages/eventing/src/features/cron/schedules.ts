@@ -1,13 +1,13 @@
-import type { ConsumerContext, ConsumerExtension, WorkSource } from '../consumers/sources.js';
-import { decodeEnvelope } from '../core/codec.js';
-import { groupBy } from '../core/collections.js';
-import type { CloudEvent } from '../core/event.js';
-import type { GaugeName, Labels, Reading } from '../core/metrics.js';
-import { done, type Message, type Outcome, type Processor, release } from '../core/ports.js';
-import type { Work } from '../engine/tasks.js';
-import type { Expiry } from '../outbox/retention.js';
-import { eventsTable } from '../queue/events.js';
-import type { Part, RuntimeContext } from '../runtime/parts.js';
+import type { ConsumerContext, ConsumerExtension, WorkSource } from '../../consumers/sources.js';
+import { decodeEnvelope } from '../../core/codec.js';
+import { groupBy } from '../../core/collections.js';
+import type { CloudEvent } from '../../core/event.js';
+import type { GaugeName, Labels, Reading } from '../../core/metrics.js';
+import { done, type Message, type Outcome, type Processor, release } from '../../core/ports.js';
+import type { Work } from '../../engine/tasks.js';
+import type { Expiry } from '../../outbox/retention.js';
+import { eventsTable } from '../../queue/events.js';
+import type { Part, RuntimeContext } from '../../runtime/parts.js';
 import { planRuns, runsTable } from './runs.js';
 import { addRun, declareSchedules, dormantSchedules, findOutdated, listSchedules, type NamedSchedule } from './schedule-rows.js';
 

@@ -1,7 +1,7 @@
-import { anything, onlyFields } from '../core/checks.js';
-import { addExtensions, type NewExtensions } from '../core/extensions.js';
-import { checkText, InvalidValue } from '../core/validation.js';
-import { literalOf, type Parameter } from '../postgres/sql.js';
+import { anything, onlyFields } from '../../core/checks.js';
+import { addExtensions, type NewExtensions } from '../../core/extensions.js';
+import { checkText, InvalidValue } from '../../core/validation.js';
+import { literalOf, type Parameter } from '../../postgres/sql.js';
 import type { Target } from './erase-tables.js';
 
 /** Which events `erase` is about. If you give both fields, an event must match both. */

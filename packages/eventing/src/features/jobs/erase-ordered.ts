@@ -1,6 +1,6 @@
-import type { Queryable, Statement } from '../core/database-client.js';
-import { firstRows, statementOf } from '../postgres/sql.js';
-import { resetSubject } from '../queue/ordered.js';
+import type { Queryable, Statement } from '../../core/database-client.js';
+import { firstRows, statementOf } from '../../postgres/sql.js';
+import { resetSubject } from '../../queue/ordered.js';
 import { type Filter, hasAll, hasSubject, isOwn } from './erase-filter.js';
 import { noteErased, rowsPerStep, type Step } from './erase-rows.js';
 import { hasRunningSaga, inBody } from './erase-tables.js';

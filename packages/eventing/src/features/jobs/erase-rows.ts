@@ -1,5 +1,5 @@
-import type { Queryable, Statement } from '../core/database-client.js';
-import { firstRows, statementOf } from '../postgres/sql.js';
+import type { Queryable, Statement } from '../../core/database-client.js';
+import { firstRows, statementOf } from '../../postgres/sql.js';
 import { type Filter, hasSubject, isMatch } from './erase-filter.js';
 import type { Target } from './erase-tables.js';
 

@@ -1,4 +1,4 @@
-import { publishedEvents } from '../outbox/retention.js';
+import { publishedEvents } from '../../outbox/retention.js';
 
 /** A table that stores something about events. All fields are SQL. */
 export interface Target {

@@ -1,5 +1,5 @@
-import { type Queryable, type Statement, withDeadlines } from '../core/database-client.js';
-import { statementOf } from '../postgres/sql.js';
+import { type Queryable, type Statement, withDeadlines } from '../../core/database-client.js';
+import { statementOf } from '../../postgres/sql.js';
 import { type EraseFilter, type Filter, hasAll, hasSubject, isMatch, isOwn, parseFilter } from './erase-filter.js';
 import { eraseOrdered } from './erase-ordered.js';
 import { type Step, sweepTables } from './erase-rows.js';

@@ -1,11 +1,11 @@
-import type { ConsumerExtension } from '../consumers/sources.js';
-import type { Queryable } from '../core/database-client.js';
-import type { OnError } from '../core/errors.js';
-import type { Work } from '../engine/tasks.js';
-import type { Expiry } from '../outbox/retention.js';
-import { literalOf } from '../postgres/sql.js';
-import { tracksJobs } from '../runtime/consumer-settings.js';
-import type { Feature, Part } from '../runtime/parts.js';
+import type { ConsumerExtension } from '../../consumers/sources.js';
+import type { Queryable } from '../../core/database-client.js';
+import type { OnError } from '../../core/errors.js';
+import type { Work } from '../../engine/tasks.js';
+import type { Expiry } from '../../outbox/retention.js';
+import { literalOf } from '../../postgres/sql.js';
+import { tracksJobs } from '../../runtime/consumer-settings.js';
+import type { Feature, Part } from '../../runtime/parts.js';
 import { noticesOf, noticesSuffix, noticesTable } from './notices.js';
 import type { Tracker } from './tracker.js';
 

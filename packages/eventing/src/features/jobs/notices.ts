@@ -1,17 +1,17 @@
-import { type HandlerService, timersWork } from '../consumers/handler-list.js';
-import type { ConsumerContext, ConsumerExtension } from '../consumers/sources.js';
-import type { Queryable } from '../core/database-client.js';
-import { contextOf, type OnError, withoutErrorName } from '../core/errors.js';
-import type { CloudEvent } from '../core/event.js';
-import { EventTypes } from '../core/event-types.js';
-import type { Envelope, Failure, Message, Outcome } from '../core/ports.js';
-import { HandlerInvoker, type Handler } from '../engine/handler-invoker.js';
-import type { BatchContext, DeadLetterHandler } from '../engine/consumer-types.js';
-import type { Work } from '../engine/tasks.js';
-import type { TransactionInbox } from '../postgres/inbox.js';
-import { hashOf, storable, uuidOf } from '../postgres/sql.js';
-import { base64Of, envelopeOf, errorTextOf, readMessage } from '../queue/stored-messages.js';
-import { type QueueTable, usualClaimMs } from '../queue/table.js';
+import { type HandlerService, timersWork } from '../../consumers/handler-list.js';
+import type { ConsumerContext, ConsumerExtension } from '../../consumers/sources.js';
+import type { Queryable } from '../../core/database-client.js';
+import { contextOf, type OnError, withoutErrorName } from '../../core/errors.js';
+import type { CloudEvent } from '../../core/event.js';
+import { EventTypes } from '../../core/event-types.js';
+import type { Envelope, Failure, Message, Outcome } from '../../core/ports.js';
+import { HandlerInvoker, type Handler } from '../../engine/handler-invoker.js';
+import type { BatchContext, DeadLetterHandler } from '../../engine/consumer-types.js';
+import type { Work } from '../../engine/tasks.js';
+import type { TransactionInbox } from '../../postgres/inbox.js';
+import { hashOf, storable, uuidOf } from '../../postgres/sql.js';
+import { base64Of, envelopeOf, errorTextOf, readMessage } from '../../queue/stored-messages.js';
+import { type QueueTable, usualClaimMs } from '../../queue/table.js';
 
 // A notice is a pending call of `onDeadLetter`: a copy of the failed message, which is stored before its dead letter.
 

@@ -1,8 +1,8 @@
-import { anything, consumerName, dayMs, onlyFields, wholeNumber } from '../core/checks.js';
-import { inChunks } from '../core/collections.js';
-import { type DatabaseClient, isOpen, type Queryable, writeIn } from '../core/database-client.js';
-import { withoutErrorName } from '../core/errors.js';
-import { checkText, InvalidValue } from '../core/validation.js';
+import { anything, consumerName, dayMs, onlyFields, wholeNumber } from '../../core/checks.js';
+import { inChunks } from '../../core/collections.js';
+import { type DatabaseClient, isOpen, type Queryable, writeIn } from '../../core/database-client.js';
+import { withoutErrorName } from '../../core/errors.js';
+import { checkText, InvalidValue } from '../../core/validation.js';
 
 // A row of eventing.job_results says how a job ended. Its primary key decides between a cancellation and the handler's commit: a handler adds the
 // row as the last step of its transaction, so a cancellation waits for a commit but not for a handler. The state `committed` means that a handler

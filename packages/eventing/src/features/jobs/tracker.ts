@@ -1,17 +1,17 @@
-import { throughOutage } from '../consumers/without-transaction.js';
-import { pausedFor, Signal } from '../core/background.js';
-import { batched } from '../core/collections.js';
-import type { LastStep } from '../core/combined-commits.js';
-import { asOutage, lockTimeout, nameOf, type Queryable, sqlStateOf, throwOutage } from '../core/database-client.js';
-import { contextOf, type OnError } from '../core/errors.js';
-import { type CloudEvent, scheduleSource, timerSource } from '../core/event.js';
-import { extensionsOf } from '../core/extensions.js';
-import type { Failure, Message } from '../core/ports.js';
-import type { Attempt } from '../engine/attempt.js';
-import type { Work } from '../engine/tasks.js';
-import { leaveHandlerRole } from '../postgres/roles.js';
-import { isUnclaimed, storable, unflushed } from '../postgres/sql.js';
-import { errorTextOf } from '../queue/stored-messages.js';
+import { throughOutage } from '../../consumers/without-transaction.js';
+import { pausedFor, Signal } from '../../core/background.js';
+import { batched } from '../../core/collections.js';
+import type { LastStep } from '../../core/combined-commits.js';
+import { asOutage, lockTimeout, nameOf, type Queryable, sqlStateOf, throwOutage } from '../../core/database-client.js';
+import { contextOf, type OnError } from '../../core/errors.js';
+import { type CloudEvent, scheduleSource, timerSource } from '../../core/event.js';
+import { extensionsOf } from '../../core/extensions.js';
+import type { Failure, Message } from '../../core/ports.js';
+import type { Attempt } from '../../engine/attempt.js';
+import type { Work } from '../../engine/tasks.js';
+import { leaveHandlerRole } from '../../postgres/roles.js';
+import { isUnclaimed, storable, unflushed } from '../../postgres/sql.js';
+import { errorTextOf } from '../../queue/stored-messages.js';
 
 /** The reason of a handler's `signal`, and the error that rolls its transaction back. */
 class JobCancelled extends Error {

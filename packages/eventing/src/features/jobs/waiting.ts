@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { batched } from '../core/collections.js';
-import { isOutage, type Queryable, withDeadlines } from '../core/database-client.js';
+import { batched } from '../../core/collections.js';
+import { isOutage, type Queryable, withDeadlines } from '../../core/database-client.js';
 import { hasEnded, type JobKey, type JobRead, type JobStatus, readJobs, statusOf, type StoredJob } from './results.js';
 
 const pausesMs = [10, 10, 20, 20, 50, 50, 50, 100, 100, 100, 100];

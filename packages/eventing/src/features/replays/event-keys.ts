@@ -1,9 +1,9 @@
 // For the console's account of events: reads what a service has published without the events' data, and replays single events.
-import type { Queryable } from '../core/database-client.js';
-import { type Checkpoint, checkpointAt, isIn, readMark } from '../outbox/log-mark.js';
-import { beforeNew } from '../outbox/log-scan.js';
-import { readStoredRelay } from '../outbox/relay-checkpoint.js';
-import { statementOf, storable } from '../postgres/sql.js';
+import type { Queryable } from '../../core/database-client.js';
+import { type Checkpoint, checkpointAt, isIn, readMark } from '../../outbox/log-mark.js';
+import { beforeNew } from '../../outbox/log-scan.js';
+import { readStoredRelay } from '../../outbox/relay-checkpoint.js';
+import { statementOf, storable } from '../../postgres/sql.js';
 import { expressionOf } from './replay-log.js';
 
 /** Times are in milliseconds since 1970. */

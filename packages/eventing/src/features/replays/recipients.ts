@@ -1,11 +1,11 @@
-import type { Queryable } from '../core/database-client.js';
-import type { CloudEvent } from '../core/event.js';
-import type { ConsumerQueue, EventBus } from '../core/ports.js';
-import { matchesTopic } from '../core/topics.js';
-import { InvalidValue } from '../core/validation.js';
-import { countWaiting } from '../queue/counts.js';
-import type { PostgresBus } from '../transports/postgres/bus.js';
-import type { RoutedMessage } from '../transports/routed-message.js';
+import type { Queryable } from '../../core/database-client.js';
+import type { CloudEvent } from '../../core/event.js';
+import type { ConsumerQueue, EventBus } from '../../core/ports.js';
+import { matchesTopic } from '../../core/topics.js';
+import { InvalidValue } from '../../core/validation.js';
+import { countWaiting } from '../../queue/counts.js';
+import type { PostgresBus } from '../../transports/postgres/bus.js';
+import type { RoutedMessage } from '../../transports/routed-message.js';
 
 // Finds the route by which a replay reaches one consumer. New events take the same route, so an ordered consumer gets both in one sequence.
 

@@ -1,6 +1,6 @@
-import { dayMs } from '../core/checks.js';
-import type { Queryable } from '../core/database-client.js';
-import { InvalidValue } from '../core/validation.js';
+import { dayMs } from '../../core/checks.js';
+import type { Queryable } from '../../core/database-client.js';
+import { InvalidValue } from '../../core/validation.js';
 
 // A replay is safe as long as the consumer's inbox still has the records of the events that it has handled. So retention notes the time of the
 // newest event whose record it deletes, in the row `inbox:CONSUMER` of eventing.deleted_events. The name of a service has no colon.

@@ -1,9 +1,9 @@
-import type { Queryable } from '../core/database-client.js';
-import type { CloudEvent } from '../core/event.js';
-import { readMark } from '../outbox/log-mark.js';
-import { maxPassed, pageAt } from '../outbox/log-scan.js';
-import { type EventRow, toCloudEvent } from '../outbox/outbox.js';
-import { isoTextOf } from '../postgres/sql.js';
+import type { Queryable } from '../../core/database-client.js';
+import type { CloudEvent } from '../../core/event.js';
+import { readMark } from '../../outbox/log-mark.js';
+import { maxPassed, pageAt } from '../../outbox/log-scan.js';
+import { type EventRow, toCloudEvent } from '../../outbox/outbox.js';
+import { isoTextOf } from '../../postgres/sql.js';
 import type { ReplayPlan } from './replay-rows.js';
 
 // Finds the events of a replay in the log. Each statement scans a limited number of rows of all services after the position $1, and filters them

@@ -1,5 +1,5 @@
-import type { Queryable } from '../core/database-client.js';
-import { after, isoTextOf, isUnclaimed, type Parameter, statementOf, storable } from '../postgres/sql.js';
+import type { Queryable } from '../../core/database-client.js';
+import { after, isoTextOf, isUnclaimed, type Parameter, statementOf, storable } from '../../postgres/sql.js';
 
 // A row of eventing.replays asks a service to send a part of its log to one consumer: the events after `position`, up to `last`.
 // Any instance of the service can claim it, and continues at `position`. So a replay outlasts the process that has asked for it.

@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { defaults } from '../consumers/options.js';
-import { pauseBefore } from '../core/background.js';
-import { serviceOf } from '../core/consumer-names.js';
-import type { Queryable } from '../core/database-client.js';
-import { isDate } from '../core/realms.js';
-import { checkText, InvalidValue } from '../core/validation.js';
-import { readInstances } from '../postgres/instances.js';
+import { defaults } from '../../consumers/options.js';
+import { pauseBefore } from '../../core/background.js';
+import { serviceOf } from '../../core/consumer-names.js';
+import type { Queryable } from '../../core/database-client.js';
+import { isDate } from '../../core/realms.js';
+import { checkText, InvalidValue } from '../../core/validation.js';
+import { readInstances } from '../../postgres/instances.js';
 import { checkHandlers, listRecipients, type Recipient, unknownConsumer } from './recipients.js';
 import { checkRemembered, readInboxMemory } from './replay-inbox.js';
 import { surveyLog } from './replay-log.js';

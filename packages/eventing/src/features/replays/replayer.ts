@@ -1,15 +1,15 @@
 import { once } from 'node:events';
-import { pauseBefore, pausedFor } from '../core/background.js';
-import { messageOf } from '../core/database-client.js';
-import { RefusedEvent } from '../core/ports.js';
-import { InvalidValue } from '../core/validation.js';
-import { ConfirmedPrefix } from '../outbox/log-publisher.js';
-import { countUnread } from '../outbox/log.js';
-import { readStoredRelay } from '../outbox/relay-checkpoint.js';
-import type { Parameter } from '../postgres/sql.js';
-import type { ClaimLoop, Source } from '../queue/claim-loop.js';
-import { withoutData } from '../transports/rabbitmq/encode.js';
-import { routedMessageOf } from '../transports/routed-message.js';
+import { pauseBefore, pausedFor } from '../../core/background.js';
+import { messageOf } from '../../core/database-client.js';
+import { RefusedEvent } from '../../core/ports.js';
+import { InvalidValue } from '../../core/validation.js';
+import { ConfirmedPrefix } from '../../outbox/log-publisher.js';
+import { countUnread } from '../../outbox/log.js';
+import { readStoredRelay } from '../../outbox/relay-checkpoint.js';
+import type { Parameter } from '../../postgres/sql.js';
+import type { ClaimLoop, Source } from '../../queue/claim-loop.js';
+import { withoutData } from '../../transports/rabbitmq/encode.js';
+import { routedMessageOf } from '../../transports/routed-message.js';
 import {
   type Addressed,
   checkHandlers,

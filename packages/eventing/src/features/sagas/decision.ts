@@ -1,7 +1,7 @@
 import { inspect, isDeepStrictEqual, types } from 'node:util';
-import { isPromise } from '../core/realms.js';
-import { InvalidValue, jsonObjectOf, type Schema, validate } from '../core/validation.js';
-import type { HandlerContext } from '../engine/consumer-types.js';
+import { isPromise } from '../../core/realms.js';
+import { InvalidValue, jsonObjectOf, type Schema, validate } from '../../core/validation.js';
+import type { HandlerContext } from '../../engine/consumer-types.js';
 import { isEnd } from './names.js';
 import type { SagaEvent, SagaRow } from './saga-rows.js';
 import { reasonOf } from './stored-sagas.js';

@@ -1,7 +1,7 @@
-import { serviceOf } from '../core/consumer-names.js';
-import { isOpen, type Queryable } from '../core/database-client.js';
-import { type CloudEvent, timerSource } from '../core/event.js';
-import { hashOf, storable } from '../postgres/sql.js';
+import { serviceOf } from '../../core/consumer-names.js';
+import { isOpen, type Queryable } from '../../core/database-client.js';
+import { type CloudEvent, timerSource } from '../../core/event.js';
+import { hashOf, storable } from '../../postgres/sql.js';
 import { keyPrefixOf } from './names.js';
 import { isSaga, type SagaRow } from './saga-rows.js';
 import { isBeingOffered } from './stored-sagas.js';

@@ -1,7 +1,7 @@
-import type { OnError } from '../core/errors.js';
-import type { Expiry } from '../outbox/retention.js';
-import { literalOf } from '../postgres/sql.js';
-import type { Feature } from '../runtime/parts.js';
+import type { OnError } from '../../core/errors.js';
+import type { Expiry } from '../../outbox/retention.js';
+import { literalOf } from '../../postgres/sql.js';
+import type { Feature } from '../../runtime/parts.js';
 
 const earlyEventsMs = 86_400_000;
 

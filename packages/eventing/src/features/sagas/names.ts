@@ -1,4 +1,4 @@
-import { shortNameOf } from '../core/consumer-names.js';
+import { shortNameOf } from '../../core/consumer-names.js';
 
 /** The step of a row that only has early events. */
 export const notStarted = 'not started';

@@ -1,6 +1,6 @@
-import { isOpen, type Queryable } from '../core/database-client.js';
-import type { CloudEvent } from '../core/event.js';
-import { storable } from '../postgres/sql.js';
+import { isOpen, type Queryable } from '../../core/database-client.js';
+import type { CloudEvent } from '../../core/event.js';
+import { storable } from '../../postgres/sql.js';
 import { isEnd, notStarted } from './names.js';
 
 // Every transaction of a saga locks its row first. The handler's rows, the subject of `publish` and the timers follow, and the early events

@@ -1,6 +1,6 @@
-import type { DataToPublish } from '../consumers/new-events.js';
-import type { WithExtensions } from '../core/extensions.js';
-import type { InputOf, OutputOf, Schema } from '../core/validation.js';
+import type { DataToPublish } from '../../consumers/new-events.js';
+import type { WithExtensions } from '../../core/extensions.js';
+import type { InputOf, OutputOf, Schema } from '../../core/validation.js';
 import type {
   ConsumerOptions,
   EventSchemas,
@@ -9,9 +9,9 @@ import type {
   HandlingOptions,
   SchemaOf,
   Schemas,
-} from '../engine/consumer-types.js';
-import type { Middleware } from '../engine/middleware.js';
-import type { EventOf, KnownPattern } from '../consumers/strict.js';
+} from '../../engine/consumer-types.js';
+import type { Middleware } from '../../engine/middleware.js';
+import type { EventOf, KnownPattern } from '../../consumers/strict.js';
 
 /** The options of `eventing.saga`. The inherited options apply to the saga's consumer. */
 export interface SagaOptions<Step extends string = string, State extends Schema | undefined = Schema | undefined>

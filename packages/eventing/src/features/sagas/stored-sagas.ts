@@ -1,9 +1,9 @@
-import { serviceOf } from '../core/consumer-names.js';
-import type { Queryable } from '../core/database-client.js';
-import { newId } from '../core/event.js';
-import { InvalidValue } from '../core/validation.js';
-import { isoTextOf, storable } from '../postgres/sql.js';
-import { bodyOfTimer, envelopeOfTimer } from '../queue/timers.js';
+import { serviceOf } from '../../core/consumer-names.js';
+import type { Queryable } from '../../core/database-client.js';
+import { newId } from '../../core/event.js';
+import { InvalidValue } from '../../core/validation.js';
+import { isoTextOf, storable } from '../../postgres/sql.js';
+import { bodyOfTimer, envelopeOfTimer } from '../../queue/timers.js';
 import { keyPrefixOf, notStarted, timerTypes } from './names.js';
 import { isSaga } from './saga-rows.js';
 

@@ -1,4 +1,4 @@
-import { type ScheduleDefinition, timesOf } from '../../src/cron/planned-times.js';
+import { type ScheduleDefinition, timesOf } from '../../../src/features/cron/planned-times.js';
 
 /** When the clocks change. Lord Howe moves by half an hour, Santiago and Havana at midnight, and Troll by two hours. */
 export const changes = Object.entries({

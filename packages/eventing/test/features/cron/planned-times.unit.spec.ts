@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { planOf, type ScheduleDefinition } from '../../src/cron/planned-times.js';
+import { planOf, type ScheduleDefinition } from '../../../src/features/cron/planned-times.js';
 import { between, changes } from './clock-changes.js';
 
 const [second, minute, hour, day] = [1_000, 60_000, 3_600_000, 86_400_000];

@@ -1,7 +1,7 @@
 import type pg from 'pg';
-import { listSchedules, type StoredSchedule } from '../../src/event-sourcing/internal.js';
-import type { CronEvent, CronOptions } from '../../src/index.js';
-import type { Services } from '../support/services.js';
+import { listSchedules, type StoredSchedule } from '../../../src/event-sourcing/internal.js';
+import type { CronEvent, CronOptions } from '../../../src/index.js';
+import type { Services } from '../../support/services.js';
 
 const now = new Date();
 

@@ -1,7 +1,7 @@
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
-import { type CronEvent, type CronOptions, InvalidValue } from '../../src/index.js';
-import { Services } from '../support/services.js';
+import { type CronEvent, type CronOptions, InvalidValue } from '../../../src/index.js';
+import { Services } from '../../support/services.js';
 import { start, stored, writeTime, yearly, yearlyRun } from './report-schedule.js';
 
 describe('A schedule', () => {

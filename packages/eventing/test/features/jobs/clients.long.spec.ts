@@ -1,9 +1,9 @@
 import { programOrSkip, startPgbouncer, until } from '@ordermill/testbed';
 import { expect } from 'chai';
-import { createEventing, PermanentError } from '../../src/index.js';
-import type { Service } from '../clients/service.js';
-import * as clients from '../support/client-services.js';
-import type { Services } from '../support/services.js';
+import { createEventing, PermanentError } from '../../../src/index.js';
+import type { Service } from '../../clients/service.js';
+import * as clients from '../../support/client-services.js';
+import type { Services } from '../../support/services.js';
 import { withServices } from './support.js';
 
 const useEveryFeature = async ({ namespace, pool, errors }: Services, { database, begin, insert }: Service<unknown>) => {

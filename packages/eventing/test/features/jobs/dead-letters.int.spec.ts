@@ -1,10 +1,10 @@
 import { expect } from 'chai';
 import type pg from 'pg';
 import { z } from 'zod';
-import { runScheduleNow } from '../../src/cron/schedule-rows.js';
-import { type DeadLetterHandler, PermanentError } from '../../src/index.js';
-import { moveLettersToJobs } from '../../src/queue/dead-letters.js';
-import { transports } from '../support/services.js';
+import { runScheduleNow } from '../../../src/features/cron/schedule-rows.js';
+import { type DeadLetterHandler, PermanentError } from '../../../src/index.js';
+import { moveLettersToJobs } from '../../../src/queue/dead-letters.js';
+import { transports } from '../../support/services.js';
 import { publish, withServices } from './support.js';
 
 const fail = () => Promise.reject(new PermanentError('corrupt'));

@@ -1,8 +1,8 @@
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import type pg from 'pg';
-import type { CloudEvent, DatabaseClient } from '../../src/index.js';
-import { countOf, gate, textOf, transports, writeEffect } from '../support/services.js';
+import type { CloudEvent, DatabaseClient } from '../../../src/index.js';
+import { countOf, gate, textOf, transports, writeEffect } from '../../support/services.js';
 import { numbered, withServices } from './support.js';
 
 const filter = { extensions: { tenant: 'ann' } };

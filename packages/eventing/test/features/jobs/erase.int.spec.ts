@@ -3,8 +3,8 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
-import { type CloudEvent, type EraseFilter, PermanentError } from '../../src/index.js';
-import { countOf, gate, type Services, textOf, writeEffect } from '../support/services.js';
+import { type CloudEvent, type EraseFilter, PermanentError } from '../../../src/index.js';
+import { countOf, gate, type Services, textOf, writeEffect } from '../../support/services.js';
 import { numbered, publish, withServices } from './support.js';
 
 const hour = 3_600_000;
@@ -124,7 +124,7 @@ describe('erase', () => {
       await started.opened;
       await until(async () => (await countOf(services, 'jobs')) === 2_100);
       expect(await shop.erase(filter)).to.deep.equal({ deleted: 4_199, remaining: 1 });
-      const cli = fileURLToPath(new URL('../../src/cli.js', import.meta.url));
+      const cli = fileURLToPath(new URL('../../../src/cli.js', import.meta.url));
       const args = [cli, 'erase', '--url', services.url, '--service', 'shop', '--extension', 'tenant=7'];
       expect(await promisify(execFile)(process.execPath, args).catch((error: unknown) => error)).to.include({
         code: 1,

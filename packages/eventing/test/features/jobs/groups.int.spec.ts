@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
-import { type ConsumerOptions, InvalidValue, PermanentError, RetryAfter } from '../../src/index.js';
-import { countOf, gate, type Services, textOf, transports, writeEffect } from '../support/services.js';
+import { type ConsumerOptions, InvalidValue, PermanentError, RetryAfter } from '../../../src/index.js';
+import { countOf, gate, type Services, textOf, transports, writeEffect } from '../../support/services.js';
 import { numbered, publish, type Shop, untilOneWaits, withServices } from './support.js';
 
 const byTenant = { by: 'tenant' };

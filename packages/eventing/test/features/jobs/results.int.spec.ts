@@ -2,9 +2,9 @@ import { once } from 'node:events';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import type pg from 'pg';
-import { type CloudEvent, type ConsumerOptions, type JobContext, PermanentError, RetryAfter } from '../../src/index.js';
-import { moveLettersToJobs } from '../../src/queue/dead-letters.js';
-import { countOf, gate, Services, transports, writeEffect } from '../support/services.js';
+import { type CloudEvent, type ConsumerOptions, type JobContext, PermanentError, RetryAfter } from '../../../src/index.js';
+import { moveLettersToJobs } from '../../../src/queue/dead-letters.js';
+import { countOf, gate, Services, transports, writeEffect } from '../../support/services.js';
 import { publish, type Shop, untilOneWaits, withServices } from './support.js';
 
 /** Writes the job's effect in its transaction, after `before`. */

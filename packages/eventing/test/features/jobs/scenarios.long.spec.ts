@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { Services } from '../support/services.js';
+import { Services } from '../../support/services.js';
 import { drawScenario, runScenario } from './scenarios.js';
 
 describe('A job queue with drawn options, shared subjects, repeated ids, a slow handler, cancels and erasures', () => {

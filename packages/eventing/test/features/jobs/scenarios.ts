@@ -3,8 +3,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { until } from '@ordermill/testbed';
 import fc from 'fast-check';
-import type { ConsumerOptions } from '../../src/index.js';
-import { countOf, gate, type Services } from '../support/services.js';
+import type { ConsumerOptions } from '../../../src/index.js';
+import { countOf, gate, type Services } from '../../support/services.js';
 import type { Shop } from './support.js';
 
 const job = fc.record({

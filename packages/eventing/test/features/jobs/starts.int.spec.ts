@@ -1,7 +1,7 @@
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
-import type { ConsumerOptions } from '../../src/index.js';
-import { countOf, expectWithin, gate, type Services, textOf, transports, writeEffect } from '../support/services.js';
+import type { ConsumerOptions } from '../../../src/index.js';
+import { countOf, expectWithin, gate, type Services, textOf, transports, writeEffect } from '../../support/services.js';
 import { numbered, publish, type Shop, withServices } from './support.js';
 
 const hourly = { max: 1, perMs: 3_600_000 };

@@ -1,11 +1,11 @@
 import { once } from 'node:events';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
-import { matchesTopic } from '../../src/core/topics.js';
-import { DatabaseUnavailable } from '../../src/core/database-client.js';
-import { type DatabaseClient, PermanentError } from '../../src/index.js';
-import { readJob } from '../../src/jobs/waiting.js';
-import { countOf, gate, type Services, textOf } from '../support/services.js';
+import { matchesTopic } from '../../../src/core/topics.js';
+import { DatabaseUnavailable } from '../../../src/core/database-client.js';
+import { type DatabaseClient, PermanentError } from '../../../src/index.js';
+import { readJob } from '../../../src/features/jobs/waiting.js';
+import { countOf, gate, type Services, textOf } from '../../support/services.js';
 import { numbered, publish, type Shop, withServices } from './support.js';
 
 const hour = 3_600_000;

@@ -1,7 +1,7 @@
 import { until } from '@ordermill/testbed';
 import type pg from 'pg';
-import type { Eventing, NewExtensions } from '../../src/index.js';
-import { Services, type transports } from '../support/services.js';
+import type { Eventing, NewExtensions } from '../../../src/index.js';
+import { Services, type transports } from '../../support/services.js';
 
 export type Shop = Eventing<pg.PoolClient>;
 

@@ -2,9 +2,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import type pg from 'pg';
-import { removeConsumer } from '../../src/features.js';
-import { PermanentError } from '../../src/index.js';
-import { countOf, gate, textOf, writeEffect } from '../support/services.js';
+import { removeConsumer } from '../../../src/features.js';
+import { PermanentError } from '../../../src/index.js';
+import { countOf, gate, textOf, writeEffect } from '../../support/services.js';
 import { untilOneWaits, withServices } from './support.js';
 
 const hour = 3_600_000;

@@ -3,9 +3,9 @@ import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { startProgram, until } from '@ordermill/testbed';
 import { expect } from 'chai';
-import { Services } from '../support/services.js';
+import { Services } from '../../support/services.js';
 
-const guide = await readFile(new URL('../../../../../docs/guides/library/replay-events.md', import.meta.url), 'utf8');
+const guide = await readFile(new URL('../../../../../../docs/guides/library/replay-events.md', import.meta.url), 'utf8');
 const [publisher, ...steps] = [...guide.matchAll(/^```js\n([^]*?)^```$/gm)].map(([, code]) => code);
 const command = /^npx @ordermill\/eventing (.*) \S+$/m.exec(guide)?.[1]?.split(' ') ?? [];
 
@@ -35,7 +35,7 @@ describe('guide to replays', () => {
     expect((await services.pool.query('select name from search_index')).rows).to.deep.equal([{ name: 'Green tea' }]);
 
     const run = async (...args: readonly string[]): Promise<string> => {
-      const cli = startProgram(fileURLToPath(new URL('../../src/cli.js', import.meta.url)), env, args);
+      const cli = startProgram(fileURLToPath(new URL('../../../src/cli.js', import.meta.url)), env, args);
       return `${await cli.exited} ${cli.stdout()}${cli.stderr()}`;
     };
     await services.pool.query(`insert into eventing.deleted_events values ('inbox:search.index', '2021-01-01Z')`);

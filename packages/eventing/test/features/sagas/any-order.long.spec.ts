@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import fc from 'fast-check';
-import { countOf, Services, transports } from '../support/services.js';
+import { countOf, Services, transports } from '../../support/services.js';
 import { column, declareSignup, never, published, send } from './signup.js';
 
 type World = ReturnType<Services['open']>;

@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { expect } from 'chai';
 import { z } from 'zod';
-import type { Schema } from '../../src/core/validation.js';
-import { Decision } from '../../src/sagas/decision.js';
-import { failureOf } from '../clients/loans.js';
+import type { Schema } from '../../../src/core/validation.js';
+import { Decision } from '../../../src/features/sagas/decision.js';
+import { failureOf } from '../../clients/loans.js';
 
 const row = {
   consumer: 'shop.signup',

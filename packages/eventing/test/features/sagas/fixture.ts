@@ -1,8 +1,8 @@
 import { until } from '@ordermill/testbed';
-import type { NewEvent } from '../../src/index.js';
-import { moveLettersToJobs } from '../../src/queue/dead-letters.js';
-import { readSaga } from '../../src/sagas/stored-sagas.js';
-import { Services } from '../support/services.js';
+import type { NewEvent } from '../../../src/index.js';
+import { moveLettersToJobs } from '../../../src/queue/dead-letters.js';
+import { readSaga } from '../../../src/features/sagas/stored-sagas.js';
+import { Services } from '../../support/services.js';
 import { column, send } from './signup.js';
 
 export const once = { retry: { attempts: 1, delays: [] } };

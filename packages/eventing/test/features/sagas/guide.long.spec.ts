@@ -2,9 +2,9 @@ import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { expect } from 'chai';
-import { Services } from '../support/services.js';
+import { Services } from '../../support/services.js';
 
-const guide = await readFile(new URL('../../../../../docs/guides/library/sagas.md', import.meta.url), 'utf8');
+const guide = await readFile(new URL('../../../../../../docs/guides/library/sagas.md', import.meta.url), 'utf8');
 const program = [...guide.matchAll(/^```js\n([^]*?)^```$/gm)].map(([, code]) => code).join('\n');
 
 describe('guide to sagas', () => {

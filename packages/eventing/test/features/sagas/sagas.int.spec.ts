@@ -2,12 +2,12 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { z } from 'zod';
-import { createEventing, InvalidValue } from '../../src/index.js';
-import { removeSubscription } from '../../src/runtime/subscriptions.js';
-import { isSaga } from '../../src/sagas/saga-rows.js';
-import { countSagas, listSagas, removeSagas, requestSagaFailure } from '../../src/sagas/stored-sagas.js';
-import { failureOf } from '../clients/loans.js';
-import { countOf, gate, type Services } from '../support/services.js';
+import { createEventing, InvalidValue } from '../../../src/index.js';
+import { removeSubscription } from '../../../src/runtime/subscriptions.js';
+import { isSaga } from '../../../src/features/sagas/saga-rows.js';
+import { countSagas, listSagas, removeSagas, requestSagaFailure } from '../../../src/features/sagas/stored-sagas.js';
+import { failureOf } from '../../clients/loans.js';
+import { countOf, gate, type Services } from '../../support/services.js';
 import { column, declareSignup, never, published, send } from './signup.js';
 import { day, type Instance, once, useSagaFixture } from './fixture.js';
 

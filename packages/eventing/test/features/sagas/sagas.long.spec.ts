@@ -1,10 +1,10 @@
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { z } from 'zod';
-import { createEventing, type NewEvent, PermanentError } from '../../src/index.js';
-import { Retention } from '../../src/outbox/retention.js';
-import { expiriesOfSagas } from '../../src/sagas/feature.js';
-import { countOf, gate, type Services } from '../support/services.js';
+import { createEventing, type NewEvent, PermanentError } from '../../../src/index.js';
+import { Retention } from '../../../src/outbox/retention.js';
+import { expiriesOfSagas } from '../../../src/features/sagas/feature.js';
+import { countOf, gate, type Services } from '../../support/services.js';
 import { column, declareSignup, never, published, send } from './signup.js';
 import { day, type Instance, once, useSagaFixture } from './fixture.js';
 

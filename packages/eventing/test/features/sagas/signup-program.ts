@@ -1,6 +1,6 @@
 import pg from 'pg';
-import { fromPg } from '../../src/clients/pg.js';
-import { createEventing } from '../../src/index.js';
+import { fromPg } from '../../../src/clients/pg.js';
+import { createEventing } from '../../../src/index.js';
 import { declareSignup } from './signup.js';
 
 // Kills itself in a handler, after the given number of calls.

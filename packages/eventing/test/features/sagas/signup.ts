@@ -1,7 +1,7 @@
 import type pg from 'pg';
 import { z } from 'zod';
-import type { Eventing, NewEvent, SagaOptions } from '../../src/index.js';
-import type { Services } from '../support/services.js';
+import type { Eventing, NewEvent, SagaOptions } from '../../../src/index.js';
+import type { Services } from '../../support/services.js';
 
 type Service = Eventing<pg.PoolClient>;
 

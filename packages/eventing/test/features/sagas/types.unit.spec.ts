@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 import pg from 'pg';
 import { z } from 'zod';
-import { fromPg } from '../../src/clients/pg.js';
-import { createEventing, InvalidValue } from '../../src/index.js';
+import { fromPg } from '../../../src/clients/pg.js';
+import { createEventing, InvalidValue } from '../../../src/index.js';
 
 // The build fails when a planted mistake compiles. No handler runs.
 /* oxlint-disable typescript/no-unsafe-call -- the planted mistakes call methods that do not exist */

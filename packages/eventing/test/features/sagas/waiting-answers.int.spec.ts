@@ -1,6 +1,6 @@
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
-import { countOf, Services, subjects, transports } from '../support/services.js';
+import { countOf, Services, subjects, transports } from '../../support/services.js';
 
 describe('A saga whose events had to wait', () => {
   let services: Services;

@@ -1,7 +1,7 @@
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { PermanentError } from '../../../src/index.js';
-import { yearly } from '../../cron/report-schedule.js';
+import { yearly } from '../../features/cron/report-schedule.js';
 import { Services, subjects, textOf, writeEffect } from '../../support/services.js';
 
 describe('A consumer with tables', () => {
