@@ -1,27 +1,22 @@
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { readRecord, releasesWith } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { asyncApi } from '../../src/docs/asyncapi.js';
 import { openApi } from '../../src/docs/openapi.js';
 import { asyncApiBreaks, openApiBreaks } from './breaking-changes.js';
 
-const records = fileURLToPath(new URL('../../../../../tools/testbed/test/releases/records/', import.meta.url));
-const released = (file: string): unknown => JSON.parse(readFileSync(join(records, file), 'utf8'));
+const released = (release: string, name: string): unknown => JSON.parse(readRecord(release, name));
 const http = openApi();
 const events = asyncApi();
 
 describe('Current API', () => {
-  const files = readdirSync(records, { recursive: true, encoding: 'utf8' });
-
-  for (const file of files.filter((name) => name.endsWith('openapi.json')))
-    it(`is compatible with HTTP clients of ${file}`, () => {
-      expect(openApiBreaks(released(file), http)).to.deep.equal([]);
+  for (const release of releasesWith('openapi.json'))
+    it(`is compatible with HTTP clients of ${release}`, () => {
+      expect(openApiBreaks(released(release, 'openapi.json'), http)).to.deep.equal([]);
     });
 
-  for (const file of files.filter((name) => name.endsWith('asyncapi.json')))
-    it(`is compatible with consumers of ${file}`, () => {
-      expect(asyncApiBreaks(released(file), events)).to.deep.equal([]);
+  for (const release of releasesWith('asyncapi.json'))
+    it(`is compatible with consumers of ${release}`, () => {
+      expect(asyncApiBreaks(released(release, 'asyncapi.json'), events)).to.deep.equal([]);
     });
 });
 

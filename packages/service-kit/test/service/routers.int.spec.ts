@@ -1,7 +1,5 @@
-import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import Router from '@koa/router';
-import { repository } from '@ordermill/testbed';
+import { readRecord } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { pino } from 'pino';
 import { extendService, type PrincipalState, type ServiceModule } from '../../src/index.js';
@@ -40,8 +38,8 @@ describe('A route that Ordermill adds after 0.4.0', () => {
     expect(await failureOf(() => startHost([twice]))).to.include('GET /api/orders/carriers is taken');
   });
 
-  it('is never reserved, because the reserved routes are exactly those of 0.4.0', async () => {
-    const record = await readFile(join(repository, 'tools/testbed/test/releases/records/0.4.0/openapi.json'), 'utf8');
+  it('is never reserved, because the reserved routes are exactly those of 0.4.0', () => {
+    const record = readRecord('0.4.0', 'openapi.json');
     const released = Object.entries((JSON.parse(record) as { paths: Record<string, object> }).paths)
       .filter(([path]) => /^\/api\/(?!ops)/.test(path))
       .flatMap(([path, methods]) =>

@@ -2,7 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { archiveName, releasesWith, repository } from '@ordermill/testbed';
+import { gunzipSync, gzipSync } from 'node:zlib';
+import { archiveName, recordsDirectory, releasesWith, repository } from '@ordermill/testbed';
 import { listDatabases, withDatabase } from '../support/postgres.js';
 
 /** The only release whose instances may run beside this version. Those of older releases stop before the update. */
@@ -36,7 +37,7 @@ interface Header<Notes> {
 }
 
 export const dumpPath = ({ name }: Scenario<unknown>, release: string): string =>
-  join(repository, 'tools/chaos/test/releases/dumps', release, `${name}.sql`);
+  join(recordsDirectory, release, 'dumps', `${name}.sql.gz`);
 
 /**
  * Fills empty servers with what a release has left. The release itself runs only to leave messages in RabbitMQ, or if it is so new that it
@@ -45,7 +46,7 @@ export const dumpPath = ({ name }: Scenario<unknown>, release: string): string =
 export const inherit = async <Notes>(scenario: Scenario<Notes>, release: string, servers: ServerUrls): Promise<Notes> => {
   if (servers.brokerUrl !== undefined) return scenario.leave(release, servers);
   const path = dumpPath(scenario, release);
-  if (existsSync(path)) return restoreDump(await readFile(path, 'utf8'), servers.databaseUrl) as Promise<Notes>;
+  if (existsSync(path)) return restoreDump(gunzipSync(await readFile(path)).toString(), servers.databaseUrl) as Promise<Notes>;
   if (release === previousRelease) return scenario.leave(release, servers);
   throw new Error(`${path} is missing. See docs/guides/contributing/release.md#dumps-of-releases.`);
 };
@@ -89,7 +90,7 @@ export const writeDump = async (scenario: Scenario<unknown>, release: string, da
   const sections = (await listDatabases(databaseUrl)).map((name) => `\\connect ${name}\n${dumpDatabase(databaseUrl, name)}`);
   const path = dumpPath(scenario, release);
   await mkdir(dirname(path), { recursive: true });
-  await writeFile(path, `-- ${JSON.stringify(header)}\n${sections.join('')}`);
+  await writeFile(path, gzipSync(`-- ${JSON.stringify(header)}\n${sections.join('')}`, { level: 9 }));
 };
 
 const dumpDatabase = (serverUrl: string, name: string): string => {

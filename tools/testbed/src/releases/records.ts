@@ -13,14 +13,31 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { gunzipSync, gzipSync } from 'node:zlib';
 
 export const repository = fileURLToPath(new URL('../../../../../', import.meta.url));
 
-/** Has one folder for each release, and the checksums of their files. */
-export const recordsDirectory = join(repository, 'tools/testbed/test/releases/records');
+/** Has one folder for each release, with its record and its dumps, and the checksums of the records. */
+export const recordsDirectory = join(repository, 'tools/releases');
 
 const checksums = 'SHA256SUMS';
 export const archiveName = 'packages.tar.gz';
+
+/** Texts are stored compressed, as `NAME.gz`, so that no search of the repository finds them. The archive is compressed already. */
+const isText = (path: string): boolean => !path.endsWith(archiveName);
+
+const storedPathOf = (path: string): string => (isText(path) ? `${path}.gz` : path);
+
+const writeStored = (path: string, content: string | Buffer): void =>
+  writeFileSync(storedPathOf(path), isText(path) ? gzipSync(content, { level: 9 }) : content);
+
+const readStored = (path: string): Buffer => {
+  const stored = readFileSync(storedPathOf(path));
+  return isText(path) ? gunzipSync(stored) : stored;
+};
+
+/** The text of a file in the record of a release, such as `openapi.json`. */
+export const readRecord = (release: string, name: string): string => readStored(join(recordsDirectory, release, name)).toString();
 
 /** Adds the record of a release. Throws if the release has one. */
 export const addRecord = (directory: string, release: string, files: Readonly<Record<string, string | Buffer>>): void => {
@@ -29,19 +46,23 @@ export const addRecord = (directory: string, release: string, files: Readonly<Re
     throw new Error(`The release ${release} has a record, which never changes. Raise the version first.`);
   mkdirSync(join(directory, release), { recursive: true });
   for (const [name, content] of Object.entries(files)) {
-    writeFileSync(join(directory, release, name), content);
+    writeStored(join(directory, release, name), content);
     appendFileSync(join(directory, checksums), `${checksumOf(directory, `${release}/${name}`)}\n`);
   }
 };
 
-/** The files that were changed, added or removed after their release. */
+/** The stored files that were changed, added or removed after their release. Dumps are left out, because they follow their scenarios. */
 export const changedRecords = (directory: string): readonly string[] => {
-  const listed = listedIn(directory);
+  const listed = new Map(listedIn(directory).map((line) => [storedPathOf(pathIn(line)), line]));
   const found = readdirSync(directory, { withFileTypes: true })
     .filter((entry) => entry.isDirectory())
-    .flatMap(({ name }) => readdirSync(join(directory, name)).map((file) => checksumOf(directory, `${name}/${file}`)));
-  const differing = [...listed, ...found].filter((line) => !listed.includes(line) || !found.includes(line));
-  return [...new Set(differing.map(pathIn))];
+    .flatMap(({ name }) => readdirSync(join(directory, name)).map((file) => `${name}/${file}`))
+    .filter((path) => !path.endsWith('/dumps'));
+  const isAsReleased = (path: string): boolean => {
+    const line = listed.get(path);
+    return line !== undefined && found.includes(path) && line === checksumOf(directory, pathIn(line));
+  };
+  return [...new Set([...listed.keys(), ...found])].filter((path) => !isAsReleased(path));
 };
 
 /** The releases whose record has this file, oldest first. */
@@ -56,9 +77,9 @@ const listedIn = (directory: string): readonly string[] =>
 
 const pathIn = (line: string): string => line.replace(/^\w+ +/, '');
 
-/** A line as `sha256sum` writes it. */
+/** A line as `sha256sum` writes it. A text is hashed uncompressed, as it was released. */
 const checksumOf = (directory: string, path: string): string => {
-  const content = readFileSync(join(directory, path));
+  const content = readStored(join(directory, path));
   return `${createHash('sha256').update(content).digest('hex')}  ${path}`;
 };
 

@@ -1,6 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { gunzipSync, gzipSync } from 'node:zlib';
 import { expect } from 'chai';
 import { addRecord, changedRecords, recordsDirectory, releasesWith } from '../../src/releases/records.js';
 
@@ -28,7 +29,7 @@ describe('Records of releases', () => {
 
   it('stay when a release is added', () => {
     addRecord(directory, '1.1.0', { a: 'other' });
-    expect(readFileSync(join(directory, '1.0.0/a'), 'utf8')).to.equal('first');
+    expect(gunzipSync(readFileSync(join(directory, '1.0.0/a.gz'))).toString()).to.equal('first');
     expect(changedRecords(directory)).to.deep.equal([]);
   });
 
@@ -39,8 +40,8 @@ describe('Records of releases', () => {
   });
 
   it('show a changed, a removed and an added file', () => {
-    for (const name of ['a', 'd']) writeFileSync(join(directory, '1.0.0', name), 'other');
-    rmSync(join(directory, '1.0.0/b'));
-    expect(changedRecords(directory)).to.have.members(['1.0.0/a', '1.0.0/b', '1.0.0/d']);
+    for (const name of ['a.gz', 'd']) writeFileSync(join(directory, '1.0.0', name), gzipSync('other'));
+    rmSync(join(directory, '1.0.0/b.gz'));
+    expect(changedRecords(directory)).to.have.members(['1.0.0/a.gz', '1.0.0/b.gz', '1.0.0/d']);
   });
 });

@@ -1,9 +1,7 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 // TypeORM defines global helpers. Loaded within a test, they would count as its leak.
 import '@ordermill/eventing/event-sourcing';
 import { expect } from 'chai';
-import { recordsDirectory, releasesWith, repository } from '../../src/releases/records.js';
+import { readRecord, releasesWith, repository } from '../../src/releases/records.js';
 import { usageOf } from '../../src/releases/usage.js';
 
 describe('This version @long', () => {
@@ -13,7 +11,7 @@ describe('This version @long', () => {
   });
 
   const lostSince = (release: string): readonly string[] =>
-    readFileSync(join(recordsDirectory, release, 'usage.txt'), 'utf8')
+    readRecord(release, 'usage.txt')
       .trim()
       .split('\n')
       .filter((line) => !usage.includes(line));
