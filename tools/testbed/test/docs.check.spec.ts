@@ -70,6 +70,7 @@ const releasedAddresses = [
   'docs/guides/extending/add-your-own-service.md#rename-a-service',
   'docs/guides/operating/change-a-queue.md',
   'docs/guides/operating/dead-letters.md#held-subjects',
+  'docs/guides/operating/lost-events.md',
   'docs/guides/operating/monitor-a-system.md#pause-a-consumer',
   'docs/guides/operating/monitor-a-system.md#schedules-and-timers',
   'docs/guides/operating/monitor-a-system.md#start-a-timer-again',
