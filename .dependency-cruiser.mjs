@@ -214,7 +214,7 @@ const eventing = [
   {
     name: 'internals-are-for-the-kits-and-the-console',
     comment:
-      'The internal entry of eventing may change in any release. Only service-kit, http-kit, console and operations are released together with it.',
+      'The internal entry of eventing is for service-kit, http-kit, console and operations, which work on its tables and queues. Other packages use the public entries.',
     from: { path: anyWorkspace, pathNot: '^packages/(?:eventing|service-kit|http-kit|console|operations)/' },
     to: { path: '^packages/eventing/src/event-sourcing/internal\\.ts$' },
   },

@@ -1,4 +1,5 @@
-// For @ordermill/operations and its tests, which are released together with this package. It may change in any release.
+// For @ordermill/operations and its tests, which are released together with this package.
+// A released export stays forever, so add only what that package needs.
 export { percentileOf } from './activity.js';
 export { anyApplication, type Application, type Extend, type KnownEvent, type Sources } from './application.js';
 export { DeadLetterActions } from './dead-letter-actions.js';

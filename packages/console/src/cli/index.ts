@@ -1,4 +1,4 @@
-// For the command `ordermill`, which adds the commands of the shop. It may change in any release.
+// For the command `ordermill`, which adds the commands of the shop. A released export stays forever, so add only what that command needs.
 export { ApiFailure, connect, type ConnectionOptions, follow, type Session } from './client.js';
 export { addConsumerCommands } from './commands/consumers.js';
 export { addDeadLetterCommands } from './commands/dead-letters.js';

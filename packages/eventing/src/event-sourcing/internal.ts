@@ -1,4 +1,5 @@
-// For the packages that are released together with this one, and work on the same tables and queues. It may change in any release.
+// For the packages that are released together with this one, and work on the same tables and queues.
+// A released export stays forever, so add only what such a package needs.
 // It must load without TypeORM, because @ordermill/console does not install it.
 export { adviseCommand, setAdvisedProgram } from '../core/advice.js';
 export { keepRunning, pauseBefore, Signal, withDeadline } from '../core/background.js';
