@@ -200,11 +200,7 @@ const eventingFolders = eventingLayers.flatMap((folders, index) =>
     from: { path: `^packages/eventing/src/${folder}/`, pathNot: '/event-sourcing/(?:index|internal)\\.ts$' },
     to: {
       path: '^packages/eventing/src/',
-      pathNot: [
-        `^packages/eventing/src/(?:${[folder, ...eventingLayers.slice(0, index).flat()].join('|')})/`,
-        // The released options of `Relay` name the type of this class.
-        ...(folder === 'outbox' ? ['^packages/eventing/src/transports/postgres/bus\\.ts$'] : []),
-      ],
+      pathNot: `^packages/eventing/src/(?:${[folder, ...eventingLayers.slice(0, index).flat()].join('|')})/`,
     },
   })),
 );

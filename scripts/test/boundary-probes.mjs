@@ -36,6 +36,7 @@ export const probes = [
   probe('eventing-imports-lower-layers', 'eventing/src/engine', ['../postgres/sql.js']),
   probe('eventing-imports-lower-layers', 'eventing/src/runtime', ['../features/cron/schedules.js']),
   probe('eventing-imports-lower-layers', 'eventing/src/features/sagas', ['../cron/schedules.js']),
+  probe('eventing-imports-lower-layers', 'eventing/src/outbox', ['../transports/postgres/bus.js']),
   probe('eventing-imports-lower-layers', 'eventing/src/queue', ['../eventing.js']),
   probe('internals-are-for-the-kits-and-the-console', 'order-core/src/adapters', ['@ordermill/eventing/internal']),
   probe('console-imports-no-service', 'console/src', ['@ordermill/order-core']),

@@ -3,7 +3,6 @@ import { keepRunning, pausedFor } from '../core/background.js';
 import { messageOf } from '../core/database-client.js';
 import type { EventBus, Problem } from '../core/ports.js';
 import { explainMissingSchema } from '../postgres/schema-errors.js';
-import type { PostgresBus } from '../transports/postgres/bus.js';
 import { readMark } from './log-mark.js';
 import { LogPublisher } from './log-publisher.js';
 import { LogSignal } from './log-signal.js';
@@ -11,12 +10,13 @@ import { countUnread, type ServiceLog } from './log.js';
 import { readStoredRelay } from './relay-checkpoint.js';
 import { Lease, LeaseLost, leaseMs, newLeaderName } from './relay-lease.js';
 import { type Backlog, readRelayStatus } from './relay-status.js';
+import type { TableBus } from './table-bus.js';
 
 export interface RelayOptions {
   readonly log: ServiceLog;
   readonly bus: EventBus;
   /** Fills the queues in the database. It can be `bus` itself. */
-  readonly tables?: PostgresBus | undefined;
+  readonly tables?: TableBus | undefined;
   /** Called when this process begins to publish. */
   readonly onLead?: () => void;
   /** Called with every failure. The relay continues. */

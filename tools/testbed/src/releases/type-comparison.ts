@@ -107,13 +107,17 @@ export class TypeComparison {
       const [before, after] = [old, now].map((type) => checker.getTypeArguments(type as ts.TypeReference));
       return (before ?? []).flatMap((each, index) => this.compare(each, after?.[index] ?? each, role));
     }
-    const isClass = Boolean((old.getSymbol()?.flags ?? 0) & SymbolFlags.Class);
+    // Where an interface replaces a class, a program still gives instances of that class. The interface may ask for fewer members, but not for more.
+    const isWidened = role === 'gives' && isClass(old) && !isClass(now);
+    const kept = membersOf(old).filter((member) => !isWidened || now.getProperty(member.name));
     // A program inherits the members of a class, and gives only the abstract ones.
-    const isGiven = (member: ts.Symbol) => role === 'gives' && (!isClass || has(member, ModifierFlags.Abstract));
-    const added = membersOf(now).filter((member) => isGiven(member) && !isOptional(member) && !old.getProperty(member.name));
+    const isGiven = (member: ts.Symbol) => role === 'gives' && (!isClass(old) || has(member, ModifierFlags.Abstract));
+    const added = membersOf(now).filter(
+      (member) => (isWidened || isGiven(member)) && !isOptional(member) && !old.getProperty(member.name),
+    );
     return [
       ...added.map(({ name }) => `.${name}: required now`),
-      ...membersOf(old).flatMap((member) => this.ofMember(old, now, member.name, isGiven(member) ? 'gives' : 'gets', exempt)),
+      ...kept.flatMap((member) => this.ofMember(old, now, member.name, isGiven(member) ? 'gives' : 'gets', exempt)),
       ...this.ofIndexes(old, now, role),
       ...[SignatureKind.Call, SignatureKind.Construct].flatMap((kind) =>
         checker.getSignaturesOfType(old, kind).flatMap((signature) => {
@@ -175,6 +179,7 @@ export class TypeComparison {
 
 const casesOf = (type: ts.Type): readonly ts.Type[] => (type.isUnion() ? type.types : [type]);
 const isObject = (type: ts.Type): boolean => Boolean(type.flags & (TypeFlags.Object | TypeFlags.Intersection));
+const isClass = (type: ts.Type): boolean => Boolean((type.getSymbol()?.flags ?? 0) & SymbolFlags.Class);
 /** Text for people, such as a description in a constant. */
 const isSentence = (type: ts.Type): boolean => type.isStringLiteral() && type.value.includes(' ');
 const isOptional = (symbol: ts.Symbol): boolean => Boolean(symbol.flags & SymbolFlags.Optional);

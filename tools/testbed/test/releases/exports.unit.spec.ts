@@ -15,6 +15,18 @@ const breaking: Changes = {
   'a removed argument': ['function f(a?: string): void', 'function f(): void'],
   'a narrower argument of a method': ['class A { f(a: 1 | 2): void }', 'class A { f(a: 1): void }'],
   'another argument of a constructor': ['class A { constructor(a: string) }', 'class A { constructor(a: number) }'],
+  'an interface that asks for more than the class that it replaces': [
+    'function f(a: A): void; declare class A { g(): 1 } export {}',
+    'function f(a: B): void; interface B { g(): 1; h(): 1 } export {}',
+  ],
+  'an interface that asks for another result than the class that it replaces': [
+    'function f(a: A): void; declare class A { g(): 1 } export {}',
+    'function f(a: B): void; interface B { g(): string } export {}',
+  ],
+  'a result that is only a part of its class': [
+    'function f(): A; declare class A { g(): 1; h(): 1 } export {}',
+    'function f(): B; interface B { g(): 1 } export {}',
+  ],
   'a removed option': ['function f(o: { a?: 1; b?: 1 }): void', 'function f(o: { a?: 1 }): void'],
   'a new required option': ['function f(o: { a: 1 }): void', 'function f(o: { a: 1; b: 1 }): void'],
   'an option that became required': ['function f(o: { a?: 1 }): void', 'function f(o: { a: 1 }): void'],
@@ -39,6 +51,10 @@ const harmless: Changes = {
   'Timers without store and options.table': ['class Timers { store: 1; options: { table: 1 } }', 'class Timers { options: {} }'],
   'an optional argument': ['function f(): void', 'function f(a?: string): void'],
   'a wider argument': ['function f(a: string): void', 'function f(a: string | string[]): void'],
+  'an argument that needs only a part of its class': [
+    'function f(a: A): void; declare class A { g(): 1; h(): 1 } export {}',
+    'function f(a: B): void; interface B { g(): 1 } export {}',
+  ],
   'wider options': ['interface AOptions { a: string }', 'interface AOptions { a: string | 1 }'],
   'a new option': ['function f(o: { a: 1 }): void', 'function f(o: { a: 1; b?: 1 }): void'],
   'a new field of a result': ['function f(): Promise<{ a: 1 }>', 'function f(): Promise<{ a: 1; b: 1 }>'],
