@@ -92,14 +92,23 @@ export const unpackRelease = (release: string): string => {
   return checkout;
 };
 
+let scratch: string | undefined;
+
+/** A folder inside the repository, which is deleted when this process ends. */
+const createScratch = (): string => {
+  mkdirSync(join(repository, '.artifacts'), { recursive: true });
+  const folder = mkdtempSync(join(repository, '.artifacts', 'releases-'));
+  process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
+  return folder;
+};
+
 /**
  * Returns a folder that is like a built checkout, until this process ends. It lies inside the repository, so that its packages find their
  * dependencies.
  */
 export const unpack = (archive: Buffer): string => {
-  mkdirSync(join(repository, '.artifacts'), { recursive: true });
-  const checkout = mkdtempSync(join(repository, '.artifacts', 'release-'));
-  process.once('exit', () => rmSync(checkout, { recursive: true, force: true }));
+  scratch ??= createScratch();
+  const checkout = mkdtempSync(join(scratch, 'release-'));
   execFileSync('tar', ['-xzf', '-', '-C', checkout], { input: archive });
   mkdirSync(join(checkout, 'node_modules'));
   symlinkSync(join(checkout, 'packages'), join(checkout, 'node_modules/@ordermill'), 'junction');
