@@ -52,6 +52,12 @@ await change(
   `packages/${name}-core/package.json`,
 );
 
+await change('packages/README.md', (text) =>
+  text
+    .replace('\n\n## The runners', `\n| [\`${name}-core\`](${name}-core) | The ${name} service |$&`)
+    .replace('\n\n## The programs', `\n| [\`${name}-service\`](${name}-service) | \`${name}-core\` |$&`),
+);
+
 const sources = {
   [`${name}-core/README.md`]: `# @ordermill/${name}-core
 
@@ -135,6 +141,7 @@ const step = async (command, args, env = process.env) => {
   if ((await run(command, args, { cwd: root, env })) !== 0) fail(`${command} ${args.join(' ')} failed`);
 };
 await step(process.execPath, ['scripts/derive/main.mjs']);
+await step('npx', ['oxfmt', 'packages/README.md']);
 await step('npx', [...yarn, 'install', '--no-immutable']);
 await bootstrap();
 // Updates the expected output of the Helm chart.

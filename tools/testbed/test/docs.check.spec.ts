@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect } from 'chai';
+import { publishedPackages } from '../src/pack.js';
 
 const root = fileURLToPath(new URL('../../../../', import.meta.url));
 const read = (path: string): Promise<string> => readFile(join(root, path), 'utf8');
@@ -122,6 +123,11 @@ describe('The documentation', () => {
     const unlisted = new Set(['docs/README.md', ...releasedAddresses.filter(hasMoved).map((address) => address.split('#')[0])]);
     const manual = (await pages()).filter((page) => page.startsWith('docs/') && !unlisted.has(page));
     expect(manual.filter((page) => !isLinked(page))).to.deep.equal([]);
+  });
+
+  it('lists every package once in the README of packages/', async () => {
+    const rows = [...(await read('packages/README.md')).matchAll(/^\| \[`([\w-]+)`\]/gm)];
+    expect(rows.map(([, name]) => `@ordermill/${name}`)).to.have.members(publishedPackages().map(({ name }) => name));
   });
 
   it('quotes source files as they are', async () => {
