@@ -3,8 +3,8 @@
 // The command `ordermill`, in a checkout and in the installed package.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { bootstrapProduct } from './build/bootstrap.mjs';
-import { importProduct } from './build/product.mjs';
+import { bootstrapCommandLine, bootstrapProduct } from './build/bootstrap.mjs';
+import { importProduct, productFile } from './build/product.mjs';
 import { isCheckout } from './shared/checkout.mjs';
 import { endWithParent, onInterrupt, untilHandled } from './shared/processes.mjs';
 
@@ -18,9 +18,10 @@ if (args[0] === 'start') {
 } else {
   const ignoreInterrupts = onInterrupt(130);
   // A nightly backup must not fail because somebody is editing the clone.
-  const isBuiltBackup =
-    args[0] === 'backup' && existsSync(new URL('../packages/cli/dist/src/commands/backup.js', import.meta.url));
-  if (!isBuiltBackup) await bootstrapProduct({ quiet: true });
+  const isBuiltBackup = args[0] === 'backup' && existsSync(productFile('cli', 'commands/backup'));
+  // Only the command `console` serves the portal's pages. Options may stand before it.
+  if (args.some((word) => /^console$/i.test(word))) await bootstrapProduct({ quiet: true });
+  else if (!isBuiltBackup) await bootstrapCommandLine();
 
   const { environment, noteUnreadDotEnv } = await import('./shared/environment.mjs');
   // The group "local" names the servers of `start:services`. A backup or a restore must not fall back to those servers, and

@@ -2,11 +2,14 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fail, isCheckout, root } from '../shared/checkout.mjs';
+import { withDependencies } from '../shared/workspaces.mjs';
 import { compile } from './compile.mjs';
-import { install } from './install.mjs';
+import { install, isInstallCurrent } from './install.mjs';
 import { withLock } from './lock.mjs';
 import { buildPortal } from './portal.mjs';
 import { compileProduct, copyPortal, packagesToInstall, productDirectory } from './product.mjs';
+
+const BUILDING = 'ordermill: building and checking types, which can take a minute the first time';
 
 /**
  * Installs all dependencies, checks the types, and builds what has changed. With `quiet`, writes nothing to stdout.
@@ -17,7 +20,7 @@ export const bootstrap = async ({ quiet = false, directories = [root], sourceMap
   checkNode();
   await withLock(async () => {
     await install();
-    if (!quiet) console.log('ordermill: building and checking types, which can take a minute the first time');
+    if (!quiet) console.log(BUILDING);
     const needsPortal = directories.includes(root) || directories.includes(join(root, 'packages/portal'));
     const [outcome, problem] = await Promise.all([
       compile(directories, { ...outputOf(quiet), sourceMaps }),
@@ -26,6 +29,41 @@ export const bootstrap = async ({ quiet = false, directories = [root], sourceMap
     if (outcome !== 0) fail(`the build failed (${outcome})`);
     if (problem) fail(problem);
   });
+};
+
+/**
+ * Prepares the specs of these workspaces, such as `packages/kernel`. It checks their types and builds every package that has changed, so no spec
+ * runs stale code, not even in a program that it starts. The types of packages that only depend on a change are left to the next whole build.
+ * @type {(workspaces: readonly string[], options?: { quiet?: boolean, sourceMaps?: boolean }) => Promise<void>}
+ */
+export const bootstrapSpecs = async (workspaces, { quiet = false, sourceMaps = false } = {}) => {
+  // The testbed's specs read the declarations of all packages, and the product. A debugger may stop in any package.
+  if (workspaces.length === 0 || workspaces.includes('tools/testbed') || sourceMaps) return bootstrap({ quiet, sourceMaps });
+  checkNode();
+  await withLock(async () => {
+    await install();
+    if (!quiet) console.log(BUILDING);
+    const directories = workspaces.map((workspace) => join(root, workspace));
+    const [outcome, portalOutcome] = await Promise.all([
+      compile(directories, { ...outputOf(quiet), withChanged: true }),
+      buildPortal(outputOf(quiet)),
+    ]);
+    if (outcome !== 0) fail(`the build failed (${outcome})`);
+    if (portalOutcome !== 0) fail(`the build of the portal failed (${portalOutcome})`);
+  });
+};
+
+/**
+ * Compiles only the command line, without the portal. It waits for an install, but not for another command's build, which can take a minute.
+ * @type {() => Promise<void>}
+ */
+export const bootstrapCommandLine = async () => {
+  if (!isCheckout) return bootstrapProduct();
+  checkNode();
+  const needed = packagesToInstall();
+  if (!isInstallCurrent(needed)) await withLock(() => install(needed));
+  const errors = await compileProduct(withDependencies(['cli']));
+  if (errors.length > 0) fail(`the build failed\n${errors.join('\n')}`);
 };
 
 /**

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fail, root } from '../shared/checkout.mjs';
 import { run } from '../shared/processes.mjs';
 import { workspaces } from '../shared/workspaces.mjs';
-import { fingerprint, unlessDone } from './stamps.mjs';
+import { fingerprint, isDone, unlessDone } from './stamps.mjs';
 
 const STAMP = 'node_modules/.ordermill-installed';
 const YARN_STATE = 'node_modules/.yarn-state.yml';
@@ -30,9 +30,9 @@ const isInstalled = (name) => existsSync(join(root, 'node_modules', name)) && !e
  * @type {(only?: readonly string[]) => Promise<void>}
  */
 export const install = async (only) => {
-  const names = hasTools() ? undefined : only?.join(' ');
+  const names = namesToInstall(only);
   const outcome = await unlessDone(
-    { stamp: STAMP, inputs: () => inputsOf(names), output: YARN_STATE },
+    stepFor(names),
     // `workspaces focus` writes neither the manifests nor the lockfile.
     () =>
       names === undefined
@@ -45,6 +45,18 @@ export const install = async (only) => {
     `the install failed (${outcome}); nothing was built. Behind a proxy, set HTTPS_PROXY. For a private registry, set YARN_NPM_AUTH_TOKEN`,
   );
 };
+
+/**
+ * Whether `install` has nothing to do. It is false while another process installs.
+ * @type {(only: readonly string[]) => boolean}
+ */
+export const isInstallCurrent = (only) => isDone(stepFor(namesToInstall(only)));
+
+/** @type {(only?: readonly string[]) => string | undefined} */
+const namesToInstall = (only) => (hasTools() ? undefined : only?.join(' '));
+
+/** @type {(names: string | undefined) => import('./stamps.mjs').Step} */
+const stepFor = (names) => ({ stamp: STAMP, inputs: () => inputsOf(names), output: YARN_STATE });
 
 /** @type {(names: string | undefined) => string} */
 const inputsOf = (names) => {

@@ -10,6 +10,7 @@ import { pathToFileURL } from 'node:url';
 import { root } from '../shared/checkout.mjs';
 import { manifestOf, productPackages, scope } from '../shared/workspaces.mjs';
 import { embedSql } from './embed-sql.mjs';
+import { withLock } from './lock.mjs';
 import { builtPortal, portalDependencies } from './portal.mjs';
 import { filesIn, fingerprint } from './stamps.mjs';
 
@@ -34,10 +35,14 @@ export const packagesToInstall = () => {
 };
 
 /**
- * Compiles the sources that have changed, and deletes the output of deleted ones. Resolves with the syntax errors.
- * @type {() => Promise<string[]>}
+ * Compiles the sources that have changed, and deletes the output of deleted ones. With `only`, it compiles just those packages. Resolves with the
+ * syntax errors.
+ * @type {(only?: readonly string[]) => Promise<string[]>}
  */
-export const compileProduct = async () => {
+export const compileProduct = (only) => withLock(() => compileChanges(only), 'product');
+
+/** @type {(only?: readonly string[]) => Promise<string[]>} */
+const compileChanges = async (only) => {
   /** @type {string[]} */
   const errors = [];
   // `start:services` takes its plan of processes from the testbed, which the package `ordermill` leaves out.
@@ -46,6 +51,7 @@ export const compileProduct = async () => {
   embedSql();
   removeOthers(productDirectory, (file) => names.includes(file.split('/')[0] ?? ''));
   for (const folder of folders) {
+    if (only && !only.includes(basename(folder))) continue;
     const from = join(root, folder);
     const to = join(productDirectory, basename(folder));
     copy(join(from, 'package.json'), join(to, 'package.json'));

@@ -2,12 +2,12 @@ import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { bootstrap } from '../build/bootstrap.mjs';
+import { bootstrap, bootstrapSpecs } from '../build/bootstrap.mjs';
 import { nativeCompiler } from '../build/compile.mjs';
 import { fail, root } from '../shared/checkout.mjs';
 import { isInterrupted, onInterrupt, run } from '../shared/processes.mjs';
 import { performAll } from './schedule.mjs';
-import { findSpecs, isNamedBy, levels } from './selection.mjs';
+import { findSpecs, isNamedBy, levels, workspaceOf } from './selection.mjs';
 import { formatSeconds, printSummary } from './summary.mjs';
 
 /** One worker more than CPUs, because specs spend much of their time waiting. */
@@ -159,7 +159,10 @@ const main = async () => {
     process.exit(1);
   }
   const ignoreInterrupts = onInterrupt(130);
-  await bootstrap();
+  // The tools, such as the linter, need the types of all packages.
+  const runsOnlySpecs = isNarrowed && !names.some((name) => name === 'knip' || checkTools.includes(name));
+  if (runsOnlySpecs) await bootstrapSpecs(found.map(workspaceOf));
+  else await bootstrap();
   const { forgetShopSettings } = await import('../shared/shop-settings.mjs');
   forgetShopSettings();
   const { stopTestPostgres } = await import('@ordermill/testbed');

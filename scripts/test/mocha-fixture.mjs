@@ -1,15 +1,18 @@
 // @ts-check
 // Mocha loads this file before the specs, whether `npm test`, an editor or `npx mocha FILE.ts` has started it.
+import { existsSync } from 'node:fs';
 import inspector from 'node:inspector';
 import { createRequire } from 'node:module';
+import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import Mocha from 'mocha';
 import config from '../../.mocharc.cjs';
-import { bootstrap } from '../build/bootstrap.mjs';
+import { bootstrapSpecs } from '../build/bootstrap.mjs';
 import { fail } from '../shared/checkout.mjs';
 import { environment } from '../shared/environment.mjs';
 import { forgetShopSettings } from '../shared/shop-settings.mjs';
-import { compiledPathOf, hasTaggedTests, levelOf, needsServers, sourceOf, tagOf } from './selection.mjs';
+import { workspaces } from '../shared/workspaces.mjs';
+import { compiledPathOf, hasTaggedTests, levelOf, needsServers, sourceOf, tagOf, workspaceOf } from './selection.mjs';
 
 const UNIT_TIMEOUT_MS = 20_000;
 
@@ -29,10 +32,21 @@ const prepareEnvironment = () => {
 
 // Mocha cannot load an ES module twice, and its workers would have no servers.
 const unsupported = process.argv.find((argument) => ['--watch', '-w', '--parallel', '-p'].includes(argument));
-if (unsupported) fail(`the specs cannot run with Mocha's ${unsupported}. See CONTRIBUTING.md`);
+if (unsupported) fail(`the specs cannot run with Mocha's ${unsupported}. Use npm run test:watch -- FILE, or npm test`);
+
+/**
+ * The workspaces of the files and folders on Mocha's command line. A pattern may match in any workspace, and yields none.
+ * @type {() => string[]}
+ */
+const findNamedWorkspaces = () => {
+  const args = process.argv.slice(2);
+  if (args.some((argument) => /[*{]/.test(argument))) return [];
+  const named = args.filter(existsSync).map((path) => workspaceOf(resolve(path)));
+  return workspaces().filter((workspace) => named.includes(workspace));
+};
 
 // Without the build, a spec could pass on the code from before an edit.
-if (!isJob) await bootstrap({ quiet: true, sourceMaps: inspector.url() !== undefined });
+if (!isJob) await bootstrapSpecs(findNamedWorkspaces(), { quiet: true, sourceMaps: inspector.url() !== undefined });
 prepareEnvironment();
 
 // Specs start programs and read files by their paths in `dist`, so a spec runs as its compiled file. Mocha awaits what a spec exports.

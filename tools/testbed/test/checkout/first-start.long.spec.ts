@@ -131,6 +131,25 @@ describe('A new clone', function () {
     expect(await failureOf(version())).to.contain('ERR_MODULE_NOT_FOUND');
   });
 
+  it('runs a command with its edits while another build runs, and builds the portal only for the console', async () => {
+    await version(); // installs the product's packages
+    await appendFile(join(clone, 'packages/contracts/src/index.ts'), "console.log('an edit');\n");
+    await appendFile(join(clone, 'packages/portal/src/app.tsx'), 'const = ;\n');
+    const endlessBuild = `import('./scripts/build/lock.mjs').then(({ withLock }) => withLock(() => new Promise(() => console.log('locked'))))`;
+    system = new ShellCommand(`exec node --eval "${endlessBuild}"`, { cwd: clone, env });
+    await system.printed('locked');
+    expect(await version()).to.contain('an edit');
+
+    await system.end('SIGTERM');
+    expect(await failureOf(run('npm run --silent ordermill -- console --help'))).to.contain('the build of the portal failed');
+  });
+
+  it('starts a backup although an edit is unfinished', async () => {
+    await version(); // builds the command line
+    await appendFile(join(clone, 'packages/cli/src/program.ts'), 'const = ;\n');
+    expect(await run('npm run --silent backup -- --help')).to.contain('Usage:');
+  });
+
   it('repairs an install that was interrupted @release', async () => {
     await version(); // installs the product's packages
     const installing = new ShellCommand('exec npm run build', { cwd: clone, env });
