@@ -1,14 +1,11 @@
 // @ts-check
-import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
-import { filesIn } from '../build/stamps.mjs';
 import { root } from '../shared/checkout.mjs';
 import { isInterrupted, onInterrupt, startGroup } from '../shared/processes.mjs';
+import { describeSources, waitForChange } from '../shared/watch.mjs';
 import { publishedPackages } from '../shared/workspaces.mjs';
 
 const DRAIN_MS = 10_000;
-const POLL_MS = 500;
 
 const usage = `Runs the shop as npm start does, and rebuilds and restarts it when a source file or .env-cmdrc changes.
 
@@ -19,23 +16,11 @@ Usage: npm run dev [-- --demo]
 The data stays between restarts, so an edit of a migration or of the library's SQL functions takes effect only in new databases.
 Types are not checked; npm run build does that.`;
 
-const watchedFolders = [...publishedPackages().map((name) => `packages/${name}/src`), 'packages/portal/public'];
-const watchedFiles = ['.env-cmdrc', 'packages/portal/index.html', 'packages/portal/vite.config.ts'];
-/** The build writes this file, so watching it would restart the shop twice. */
-const generated = 'packages/eventing/src/postgres/functions/embedded.ts';
-
-/**
- * A text that changes whenever a watched file is saved, added or removed. Polling also works on mounted folders, and with editors that
- * replace a file, where `fs.watch` misses changes.
- * @type {() => string}
- */
-const describeSources = () => {
-  const sources = watchedFolders.flatMap((folder) => filesIn(join(root, folder)).map((file) => join(folder, file)));
-  return [...sources, ...watchedFiles]
-    .filter((file) => file !== generated && !file.endsWith('~'))
-    .map((file) => `${file} ${statSync(join(root, file), { throwIfNoEntry: false })?.ctimeMs}`)
-    .join('\n');
-};
+const watched = [
+  ...publishedPackages().map((name) => `packages/${name}/src`),
+  ...['public', 'index.html', 'vite.config.ts'].map((path) => `packages/portal/${path}`),
+  '.env-cmdrc',
+];
 
 /** @type {(sources: string) => string} */
 const sqlIn = (sources) =>
@@ -43,20 +28,6 @@ const sqlIn = (sources) =>
     .split('\n')
     .filter((line) => line.includes('.sql '))
     .join('\n');
-
-/**
- * Resolves once the sources differ from `known` and have stopped changing, so that a Git checkout causes only one restart.
- * @type {(known: string) => Promise<string>}
- */
-const waitForChange = async (known) => {
-  let previous = known;
-  for (;;) {
-    await delay(POLL_MS);
-    const current = describeSources();
-    if (current !== known && current === previous) return current;
-    previous = current;
-  }
-};
 
 /**
  * Starts the shop, and returns a function that stops it. If the build or the start fails, the next change starts it again.
@@ -86,10 +57,10 @@ if (options.some((option) => option !== '--demo')) {
 }
 
 onInterrupt(0, { graceMs: DRAIN_MS });
-let sources = describeSources();
+let sources = describeSources(watched);
 while (!isInterrupted()) {
   const stopShop = startShop(options);
-  const changed = await waitForChange(sources);
+  const changed = await waitForChange(watched, sources);
   console.log('ordermill: a file has changed; restarting');
   if (sqlIn(changed) !== sqlIn(sources))
     console.error(
