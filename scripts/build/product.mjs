@@ -47,9 +47,9 @@ const compileChanges = async (only) => {
   const errors = [];
   // `start:services` takes its plan of processes from the testbed, which the package `ordermill` leaves out.
   const folders = [...productPackages().map((name) => `packages/${name}`), 'tools/testbed'];
-  const names = folders.map((folder) => basename(folder));
+  const names = new Set(folders.map((folder) => basename(folder)));
   embedSql();
-  removeOthers(productDirectory, (file) => names.includes(file.split('/')[0] ?? ''));
+  removeOthers(productDirectory, (file) => names.has(file.split('/')[0] ?? ''));
   for (const folder of folders) {
     if (only && !only.includes(basename(folder))) continue;
     const from = join(root, folder);

@@ -41,8 +41,8 @@ if (unsupported) fail(`the specs cannot run with Mocha's ${unsupported}. Use npm
 const findNamedWorkspaces = () => {
   const args = process.argv.slice(2);
   if (args.some((argument) => /[*{]/.test(argument))) return [];
-  const named = args.filter(existsSync).map((path) => workspaceOf(resolve(path)));
-  return workspaces().filter((workspace) => named.includes(workspace));
+  const named = new Set(args.filter(existsSync).map((path) => workspaceOf(resolve(path))));
+  return workspaces().filter((workspace) => named.has(workspace));
 };
 
 // Without the build, a spec could pass on the code from before an edit.
