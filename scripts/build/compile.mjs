@@ -23,26 +23,37 @@ export const nativeCompiler = 'node_modules/typescript-native/bin/tsc';
 export const compile = async (directories, { withChanged = false, sourceMaps = false, ...options } = {}) => {
   embedSql();
   const changed = findChanged();
-  for (const { directory } of changed) forgetBuild(directory);
   const targets = new Set(directories);
   if (withChanged) for (const { directory } of changed) targets.add(directory);
 
+  for (const { directory } of changed) markAsCompiling(directory);
   const flags = sourceMaps ? ['--sourceMap'] : [];
   const outcome = await run(process.execPath, [join(root, nativeCompiler), '-b', ...targets, ...flags], {
     cwd: root,
     ...options,
   });
-  if (outcome !== 0) return outcome;
-  const built = changed.filter(({ directory }) => targets.has(directory) || targets.has(root));
-  for (const { directory, sources } of built) writeFileSync(stampOf(directory), sources);
-  return 0;
+  const wasKilled = typeof outcome === 'string';
+  if (wasKilled) return outcome;
+
+  for (const { directory, sources } of changed) {
+    // The root's project refers to all packages.
+    const isBuilt = outcome === 0 && (targets.has(directory) || targets.has(root));
+    if (isBuilt) removeOutputOfDeleted(directory);
+    writeFileSync(stampOf(directory), isBuilt ? sources : NOT_BUILT);
+  }
+  return outcome;
 };
 
 /**
- * The file that says from which sources a package was last built without errors.
+ * The file that has the fingerprint of the sources from which a package was built without errors, or else one of the two states below.
  * @type {(directory: string) => string}
  */
 const stampOf = (directory) => join(directory, 'dist/sources.stamp');
+const COMPILING = 'compiling';
+const NOT_BUILT = 'not built';
+
+/** @type {(directory: string) => string} */
+const readStamp = (directory) => (existsSync(stampOf(directory)) ? readFileSync(stampOf(directory), 'utf8') : NOT_BUILT);
 
 /**
  * The packages whose files were written since their last build. An edit that was undone counts too, because a build may have read it.
@@ -54,18 +65,34 @@ const findChanged = () =>
     const paths = ['tsconfig.base.json', ...parts];
     const sources = fingerprint(paths, describeFiles(paths).join('\n'));
     const directory = join(root, workspace);
-    const isBuilt = existsSync(stampOf(directory)) && readFileSync(stampOf(directory), 'utf8') === sources;
-    return isBuilt ? [] : [{ directory, sources }];
+    return readStamp(directory) === sources ? [] : [{ directory, sources }];
   });
 
 /**
- * `tsc -b` skips a package whose files are older than its last build. So it misses a backup that was moved back, and a file that was saved
- * during that build. This makes the last build look old, so that the compiler compares the contents.
+ * `tsc -b` skips a package whose files are older than its record of the last build. So it would miss a backup that was moved back, and a file
+ * that was saved during that build. This makes the record look old, so that the compiler compares the contents. After an interrupted build it
+ * deletes the record, because the compiler may have written files that the record does not know.
  * @type {(directory: string) => void}
  */
-const forgetBuild = (directory) => {
+const markAsCompiling = (directory) => {
   const output = join(directory, 'dist');
+  const wasInterrupted = readStamp(directory) === COMPILING;
+  for (const file of filesIn(output).filter((name) => name.endsWith('.tsbuildinfo'))) {
+    if (wasInterrupted) rmSync(join(output, file));
+    else utimesSync(join(output, file), 1, 1);
+  }
   mkdirSync(output, { recursive: true });
-  rmSync(stampOf(directory), { force: true });
-  for (const file of filesIn(output)) if (file.endsWith('.tsbuildinfo')) utimesSync(join(output, file), 1, 1);
+  writeFileSync(stampOf(directory), COMPILING);
+};
+
+/**
+ * The compiler keeps the output of a deleted source, which a spec could still start, and which npm would pack.
+ * @type {(directory: string) => void}
+ */
+const removeOutputOfDeleted = (directory) => {
+  for (const file of filesIn(join(directory, 'dist'))) {
+    const source = /^((?:src|test)[\\/].+?)(?:\.d\.c?ts|\.c?js)(?:\.map)?$/.exec(file)?.[1];
+    const isDeleted = source && !['ts', 'tsx', 'cts'].some((type) => existsSync(join(directory, `${source}.${type}`)));
+    if (isDeleted) rmSync(join(directory, 'dist', file));
+  }
 };

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { cp, mkdir, readFile, rename, rm, symlink, utimes, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { expect } from 'chai';
@@ -68,6 +69,37 @@ describe('The loop of edit and test', () => {
       for (const _ of [1, 2]) expect((await buildFor('base')).output).to.contain('TS2322');
       await write(sourceOf('other'), "export const value: string = 'fixed';");
       expect(await buildFor('base')).to.include({ code: 0 });
+    });
+
+    it('replaces what an interrupted build has compiled from an edit that was then undone', async () => {
+      const compiler = 'node_modules/typescript-native/bin/tsc';
+      const output = join(checkout, 'packages/other/dist/src/index.js');
+      await rm(join(checkout, 'node_modules'));
+      // This compiler is killed with its caller after it has written a file, but before it has recorded that.
+      await write(
+        compiler,
+        `require('fs').writeFileSync(${JSON.stringify(output)}, 'second'); process.kill(process.ppid, 'SIGKILL');`,
+      );
+      await write(sourceOf('other'), "export const value = 'second';");
+      expect(await buildFor('base')).to.include({ code: 'SIGKILL' });
+
+      await rm(join(checkout, 'node_modules'), { recursive: true });
+      await symlink(join(repository, 'node_modules'), join(checkout, 'node_modules'));
+      await write(sourceOf('other'), "export const value: string = 'first';");
+      await buildFor('base');
+      expect(await codeOf('other')).to.contain('first');
+    });
+
+    it('deletes the output of a deleted file, and writes it again when the file returns', async () => {
+      const hasOutput = () => existsSync(join(checkout, 'packages/other/dist/test/program.js'));
+      for (const _ of [1, 2]) {
+        await write('packages/other/test/program.ts', 'export {};');
+        await buildFor('base');
+        expect(hasOutput()).to.equal(true);
+        await rm(join(checkout, 'packages/other/test/program.ts'));
+        await buildFor('base');
+        expect(hasOutput()).to.equal(false);
+      }
     });
 
     it('replaces what an editor has compiled from an edit that was then undone', async () => {
