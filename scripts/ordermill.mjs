@@ -4,7 +4,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { bootstrapCommandLine, bootstrapProduct } from './build/bootstrap.mjs';
-import { importProduct, productFile } from './build/product.mjs';
+import { importProduct, wasProductBuilt } from './build/product.mjs';
 import { isCheckout } from './shared/checkout.mjs';
 import { endWithParent, onInterrupt, untilHandled } from './shared/processes.mjs';
 
@@ -18,7 +18,7 @@ if (args[0] === 'start') {
 } else {
   const ignoreInterrupts = onInterrupt(130);
   // A nightly backup must not fail because somebody is editing the clone.
-  const isBuiltBackup = args[0] === 'backup' && existsSync(productFile('cli', 'commands/backup'));
+  const isBuiltBackup = args[0] === 'backup' && wasProductBuilt();
   // Only the command `console` serves the portal's pages. Options may stand before it.
   if (args.some((word) => /^console$/i.test(word))) await bootstrapProduct({ quiet: true });
   else if (!isBuiltBackup) await bootstrapCommandLine();

@@ -35,7 +35,7 @@ export const packagesToInstall = () => {
 };
 
 /**
- * Compiles the sources that have changed, and deletes the output of deleted ones. With `only`, it compiles just those packages. Resolves with the
+ * Compiles the sources that have changed, and deletes the output of deleted ones. With `only`, it compiles just the packages with those names. Resolves with the
  * syntax errors.
  * @type {(only?: readonly string[]) => Promise<string[]>}
  */
@@ -64,6 +64,12 @@ const compileChanges = async (only) => {
   }
   return errors;
 };
+
+/**
+ * Whether the whole product has been built at least once. Copying the portal is the last step of that build.
+ * @type {() => boolean}
+ */
+export const wasProductBuilt = () => existsSync(join(productDirectory, 'portal/dist/web/index.html'));
 
 /** @type {() => void} */
 export const copyPortal = () => {

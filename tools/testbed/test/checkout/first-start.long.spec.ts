@@ -145,7 +145,7 @@ describe('A new clone', function () {
   });
 
   it('starts a backup although an edit is unfinished', async () => {
-    await version(); // builds the command line
+    await run('node scripts/build/prepack-product.mjs'); // builds the shop, as npm start does
     await appendFile(join(clone, 'packages/cli/src/program.ts'), 'const = ;\n');
     expect(await run('npm run --silent backup -- --help')).to.contain('Usage:');
   });
