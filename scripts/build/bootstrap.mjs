@@ -38,7 +38,8 @@ export const bootstrap = async ({ quiet = false, directories = [root], sourceMap
  */
 export const bootstrapSpecs = async (workspaces, { quiet = false, sourceMaps = false } = {}) => {
   // The testbed's specs read the declarations of all packages, and the product. A debugger may stop in any package.
-  if (workspaces.length === 0 || workspaces.includes('tools/testbed') || sourceMaps) return bootstrap({ quiet, sourceMaps });
+  const areSpecsUnknown = workspaces.length === 0;
+  if (areSpecsUnknown || workspaces.includes('tools/testbed') || sourceMaps) return bootstrap({ quiet, sourceMaps });
   checkNode();
   await withLock(async () => {
     await install();

@@ -9,13 +9,16 @@ const QUIET_MS = 100;
 /** The build writes this file, so watching it would start everything twice. */
 const generated = 'packages/eventing/src/postgres/functions/embedded.ts';
 
+/** Some editors keep the previous text of `NAME` as `NAME~`. */
+const backupOfEditor = /~ \S+$/;
+
 /**
  * A text with a line for each file in these files and folders. It changes whenever a file is saved, added or removed.
  * @type {(paths: readonly string[]) => string}
  */
 export const describeSources = (paths) =>
   describeFiles(paths)
-    .filter((line) => !line.startsWith(`${generated} `) && !line.includes('~ '))
+    .filter((line) => !line.startsWith(`${generated} `) && !backupOfEditor.test(line))
     .join('\n');
 
 /**

@@ -1,12 +1,14 @@
 // @ts-check
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { withLock } from '../build/lock.mjs';
 import { fail, root } from '../shared/checkout.mjs';
 import { isInterrupted, onInterrupt, startGroup } from '../shared/processes.mjs';
 import { describeSources, waitForChange } from '../shared/watch.mjs';
 import { workspaces } from '../shared/workspaces.mjs';
 import { findSpecs } from './selection.mjs';
+
+/** Longer than the test runner waits for a spec that hangs, so that it can still kill that spec and stop its servers. */
+const STOP_MS = 20_000;
 
 const usage = `Runs specs as npm test does, and runs them again whenever you save a source file or a spec.
 
@@ -38,8 +40,7 @@ const startTests = () => {
   });
   return async () => {
     isStopping = true;
-    // The lock lets a build finish first, because an interrupted compiler would not know which files it has already written.
-    if (group.child.exitCode === null) await withLock(() => group.end());
+    if (group.child.exitCode === null) await group.end(STOP_MS);
     await ended;
   };
 };
@@ -53,7 +54,7 @@ if (positionals.length === 0) fail(`name the spec to run\n\n${usage}`);
 // This ends the process if a path names no spec.
 findSpecs(positionals, { withLong: true });
 
-onInterrupt(0);
+onInterrupt(0, { graceMs: STOP_MS });
 const watched = workspaces().flatMap((workspace) => [`${workspace}/src`, `${workspace}/test`]);
 let sources = describeSources(watched);
 while (!isInterrupted()) {
