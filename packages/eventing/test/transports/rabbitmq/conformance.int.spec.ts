@@ -12,6 +12,14 @@ import {
 } from '../../../src/testing/index.js';
 import { peek, privateRabbitmq, type RabbitmqNode } from '../../support/rabbitmq.js';
 
+/**
+ * RabbitMQ writes the name of its newest quorum queue to disk only after about a second, or when it creates the next one. After a crash in between,
+ * that queue has lost its messages and never answers. A test crashes the broker just after its bus has declared the queues, so it first creates a
+ * spare one to take that place.
+ */
+const persistQueues = (url: string) =>
+  withChannel(url, (channel) => channel.assertQueue(`spare-${randomUUID()}`, { arguments: { 'x-queue-type': 'quorum' } }));
+
 /** Opens each bus in its own namespace, behind a proxy that can cut its connections. */
 class RabbitMqHarness implements BusHarness {
   private proxy: TcpProxy | undefined;
@@ -20,8 +28,10 @@ class RabbitMqHarness implements BusHarness {
   readonly broker: BrokerUnderTest = {
     cut: () => this.proxy?.cut(),
     restart: async () => {
-      await this.node?.kill();
-      await this.node?.start();
+      if (!this.node) throw new Error('the harness has not started');
+      await persistQueues(this.node.url);
+      await this.node.kill();
+      await this.node.start();
     },
   };
 
