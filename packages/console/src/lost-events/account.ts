@@ -1,18 +1,41 @@
-// The account of a consumer lists the published events that its inbox lacks, and says where each of them was last seen. This file has the rules.
+// The account of a consumer lists the published events that its inbox lacks, and says where each of them was last seen. verdict.ts decides which
+// are lost. A console of 0.7.0 can share the stored account, and leaves out the optional fields.
 import type { Checkpoint } from '@ordermill/eventing/internal';
 
+/** All times are in milliseconds since 1970. */
 export interface Account {
   /** How far each publisher's log has been compared with the inbox. */
   readonly cursors: Readonly<Record<string, Checkpoint>>;
   readonly entries: readonly Entry[];
-  /** The time of the last conclusive check, in milliseconds since 1970. It keeps several consoles from judging sooner than one. */
+  /** The time of the last conclusive check. It keeps several consoles from judging sooner than one. */
   readonly judgedAt: number;
-  /** For each recent check, how many messages the broker held whose events are unknown, such as those in retry queues. */
+  /** For each of the last checks, how many messages the broker held whose events are unknown, such as those in retry queues. */
   readonly unseen: readonly number[];
+  /** What the recent conclusive checks have counted, oldest first. */
+  readonly samples?: readonly Sample[];
+  /** Every message that was in the consumer's queue at this time has been delivered. */
+  readonly deliveredUntil?: number;
+  /** Identifies the instances' lists of returned messages, as the last check found them. See watch.ts. */
+  readonly lists?: string;
+  /** When a check last compared the entries with those lists. */
+  readonly watchedAt?: number;
+  /** Before this time, an instance may have returned a message without a check noticing it. */
+  readonly disturbedAt?: number;
   /** The length of the dead-letter queue when the console last tried to read it, and how many of its letters it could not read. */
   readonly letters: { readonly length: number; readonly unread: number };
   /** By publisher. See log-witnesses.ts. */
   readonly witnesses: Readonly<Record<string, Witnesses>>;
+}
+
+export interface Sample {
+  readonly at: number;
+  readonly deliveredUntil: number;
+  /** The messages that waited for a slot. */
+  readonly waiting: number;
+  /** The retry queues that were not empty. */
+  readonly retries: readonly { readonly delay: number; readonly count: number }[];
+  /** The messages that instances held beyond those that they listed. */
+  readonly unlisted: number;
 }
 
 /** An event is stored by its position, not by its id or subject, so an account has no personal data. */
@@ -23,8 +46,12 @@ export interface Entry {
   readonly time: number;
   /** A `dead letter` is on RabbitMQ. A `suspect` was found nowhere, but not yet often enough to be `lost`. */
   readonly state: 'in flight' | 'stored' | 'dead letter' | 'suspect' | 'lost' | 'resent';
-  /** How many conclusive checks have found it in this state, up to `checksUntilLost`. */
+  /** How many conclusive checks have found it in this state, up to `checksUntilLost`. For a suspect, they count once it has left the queue. */
   readonly checks: number;
+  /** When it was first missed, or last seen. */
+  readonly since?: number;
+  /** Whether it is certain that no instance has ever given the event back to the broker. See watch.ts. */
+  readonly isWatched?: boolean;
 }
 
 export interface Witnesses {
@@ -55,23 +82,27 @@ export const checksUntilLost = 6;
 export const maxEntries = 50_000;
 
 export interface Sighting {
-  /** `stored` means that the event waits in the consumer's database, as a job or as a dead letter. */
-  readonly place: 'in flight' | 'stored' | 'nowhere';
-  /** A check is conclusive only if nothing waits in the consumer's queue. */
+  /** `stored` means in the consumer's database, as a job or a dead letter. `returned` means that an instance has just given it back to RabbitMQ. */
+  readonly place: 'in flight' | 'stored' | 'returned' | 'nowhere';
+  /** Whether its first delivery is over, if there was one. */
+  readonly hasLeftQueue: boolean;
+  /** A check is conclusive only if the consumer is attached, and every instance says which messages it has. */
   readonly isConclusive: boolean;
-  /** Whether the publisher is still replaying events to the consumer. */
+  /** Whether the publisher is replaying events to the consumer, or has only just done so. */
   readonly isReplaying: boolean;
 }
 
-export const afterSighting = (entry: Entry, { place, isConclusive, isReplaying }: Sighting): Entry => {
+export const afterSighting = (entry: Entry, { place, hasLeftQueue, isConclusive, isReplaying }: Sighting): Entry => {
+  if (place === 'returned') return withState(entry, 'suspect');
   const state = place === 'nowhere' ? stateWhenNotFound(entry, isReplaying) : place;
-  if (state !== entry.state) return withState(entry, state);
+  if (state !== entry.state) return { ...withState(entry, state), isWatched: entry.isWatched === true && state !== 'stored' };
+  if (state === 'suspect' && !hasLeftQueue) return { ...entry, checks: 0 };
   return isConclusive ? { ...entry, checks: Math.min(entry.checks + 1, checksUntilLost) } : entry;
 };
 
 const stateWhenNotFound = ({ state }: Entry, isReplaying: boolean): Entry['state'] => {
-  if (state === 'lost' || state === 'dead letter') return state;
-  return state === 'resent' && isReplaying ? 'resent' : 'suspect';
+  if (state === 'resent') return isReplaying ? 'resent' : 'lost';
+  return state === 'lost' || state === 'dead letter' ? state : 'suspect';
 };
 
 export const afterReadingLetters = (entry: Entry, isLetter: boolean): Entry => {
@@ -79,17 +110,13 @@ export const afterReadingLetters = (entry: Entry, isLetter: boolean): Entry => {
   return entry.state === 'dead letter' ? withState(entry, 'suspect') : entry;
 };
 
-/**
- * Overdue suspects are lost only if they outnumber the messages whose ids are unknown. One check can miss a retry that has left its queue and that
- * its instance has not listed yet, so the second lowest count decides.
- */
-export const findNewLosses = ({ entries, unseen, letters }: Account): readonly Entry[] => {
-  const overdue = entries.filter(({ state, checks }) => state === 'suspect' && checks >= checksUntilLost);
-  const [, secondLowest = Infinity] = unseen.toSorted((a, b) => a - b);
-  return overdue.length > secondLowest + letters.unread ? overdue : [];
-};
-
-const withState = (entry: Entry, state: Entry['state']): Entry => ({ ...entry, state, checks: 0 });
+const withState = (entry: Entry, state: Entry['state']): Entry => ({
+  ...entry,
+  state,
+  checks: 0,
+  since: Date.now(),
+  isWatched: false,
+});
 
 /** Gives some entries of an account another state. */
 export const markEntries = (account: Account, chosen: readonly Entry[], state: Entry['state']): Account => {
@@ -99,5 +126,5 @@ export const markEntries = (account: Account, chosen: readonly Entry[], state: E
 
 export const keyOf = ({ publisher, position }: Pick<Entry, 'publisher' | 'position'>): string => `${publisher} ${position}`;
 
-/** A loss stays a problem until the events have been sent again, not only until an operator has asked for that. */
+/** A loss stays a problem until the events have arrived, not only until they were sent again. */
 export const isLost = ({ state }: Entry): boolean => state === 'lost' || state === 'resent';

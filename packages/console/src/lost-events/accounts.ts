@@ -16,7 +16,7 @@ interface AccountsOptions {
   readonly keepsLog?: ((service: string) => boolean) | undefined;
   readonly namespace: string;
   readonly readOnly?: boolean | undefined;
-  /** The time between two checks. Six of them must outlast a heartbeat of the instances, unless the system is idle. */
+  /** The time between two checks. A shorter time than the default is safe only for a system that is idle. */
   readonly intervalMs?: number;
 }
 
@@ -109,7 +109,7 @@ export class Accounts {
       .flatMap(({ publisher }) => publisher ?? [])
       .filter((each) => reaches(each, subscription, isOneProcess));
     const loaded = await store.load();
-    const comparison = new Comparison({ subscription, publishers, broker, spacingMs: 0.75 * this.intervalMs });
+    const comparison = new Comparison({ subscription, publishers, broker, intervalMs: this.intervalMs });
     await store.save(loaded, await comparison.run(loaded.account));
   }
 

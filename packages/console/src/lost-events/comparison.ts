@@ -1,4 +1,4 @@
-import { findCheckpointBefore, readEventKeys, readPublishedKeys } from '@ordermill/eventing/internal';
+import { type EventKey, findCheckpointBefore, readEventKeys, readPublishedKeys } from '@ordermill/eventing/internal';
 import type { RabbitMqBroker } from '../rabbitmq/broker.js';
 import {
   type Account,
@@ -6,7 +6,6 @@ import {
   afterSighting,
   checksUntilLost,
   type Entry,
-  findNewLosses,
   isLost,
   keyOf,
   markEntries,
@@ -14,7 +13,9 @@ import {
   type Sighting,
 } from './account.js';
 import { findBeginning, isExpected, isRemembered, type Publisher, type Subscription } from './subscription.js';
-import { keepUnhandled, readTraffic, searchTables, type Traffic } from './whereabouts.js';
+import { addSample, countRetries, findNewLosses } from './verdict.js';
+import { continueWatch, isWatchedFromStart, type Lists, readLists } from './watch.js';
+import { findLastDelivery, keepUnhandled, readTraffic, searchTables, type Traffic } from './whereabouts.js';
 
 interface ComparisonOptions {
   readonly subscription: Subscription;
@@ -22,12 +23,20 @@ interface ComparisonOptions {
   readonly publishers: readonly Publisher[];
   /** Undefined for a consumer that does not use RabbitMQ. */
   readonly broker: RabbitMqBroker | undefined;
-  /** The least time between two conclusive checks. */
-  readonly spacingMs: number;
+  /** The time between two checks of one console. */
+  readonly intervalMs: number;
 }
 
-/** With more waiting messages than this, a check would only list the backlog, and add load to a database that is already behind. */
+/** What one check has read of the broker and the instances. */
+interface Check extends Pick<Sighting, 'isConclusive'> {
+  readonly traffic: Traffic;
+  readonly lists: Lists;
+}
+
+/** With more waiting messages than this, a check that cannot be conclusive is not worth its load on the database. */
 const maxWaiting = 1_000;
+/** Events that wait in a table are safe from the broker. So an account forgets those beyond this number, and a backlog there cannot fill it. */
+const maxStored = 10_000;
 /** How long one check reads the log of one publisher. The next check continues there. */
 const maxReadMs = 5_000;
 
@@ -38,28 +47,36 @@ export class Comparison {
 
   constructor(private readonly options: ComparisonOptions) {}
 
-  /** Adds new events last, because an empty queue says nothing about events that were published after its length was read. */
+  /** Adds new events last, because the length of the queue says nothing about events that were published after it was read. */
   async run(stored: Account): Promise<Account> {
-    const { subscription, publishers, broker } = this.options;
-    let account = stored;
+    const { subscription, publishers, broker, intervalMs } = this.options;
+    const lists = await readLists(subscription);
+    let account = continueWatch(stored, lists, publishers);
     if (account.entries.length > 0) {
       const traffic = await readTraffic(subscription, broker);
-      if (traffic.waiting > maxWaiting) return account;
-      account = await this.judgeEntries(account, traffic);
+      const isDue = Math.abs(traffic.at - account.judgedAt) >= 0.75 * intervalMs;
+      const isConclusive = isDue && traffic.isAttached && lists.isKnown;
+      if (!isConclusive && traffic.waiting > maxWaiting) return stored;
+      account = await this.judgeEntries(account, { traffic, lists, isConclusive });
     }
-    for (const publisher of publishers) account = await this.addNewEvents(account, publisher);
-    return account;
+    for (const publisher of publishers) account = await this.addNewEvents(account, publisher, lists);
+    // The account of a consumer that lacks nothing does not change by itself, so an idle system writes nothing.
+    return account.entries.length > 0 ? { ...account, watchedAt: lists.readAt } : { ...account, samples: [] };
   }
 
-  private async judgeEntries(stored: Account, traffic: Traffic): Promise<Account> {
-    const isConclusive = traffic.hasCaughtUp && Math.abs(Date.now() - stored.judgedAt) >= this.options.spacingMs;
-    let account = stored;
-    for (const publisher of this.options.publishers)
-      account = await this.lookForEntries(account, publisher, traffic, isConclusive);
+  private async judgeEntries(stored: Account, check: Check): Promise<Account> {
+    const { publishers, intervalMs } = this.options;
+    const { traffic, lists } = check;
+    let account = traffic.isEmpty ? { ...stored, deliveredUntil: traffic.at } : stored;
+    for (const publisher of publishers) account = await this.lookForEntries(account, publisher, check);
     // A console that reads none of the publishers must not use up the turn of one that does.
-    if (!isConclusive || this.eventIds.size === 0) return account;
+    if (!check.isConclusive || this.eventIds.size === 0) return account;
 
-    account = { ...account, judgedAt: Date.now(), unseen: [...account.unseen, traffic.unseen].slice(-checksUntilLost) };
+    const { at, waiting, retries } = traffic;
+    const { unlisted } = lists;
+    account = addSample(account, { at, waiting, retries, unlisted, deliveredUntil: account.deliveredUntil ?? 0 }, intervalMs);
+    const unseen = [...account.unseen, countRetries(traffic) + unlisted].slice(-checksUntilLost);
+    account = { ...account, judgedAt: at, unseen };
     // Each read counts as a delivery of every dead letter, so the queue is read only before an alarm, or if letters may have left it.
     if (this.findLosses(account).length > 0 || haveLettersChanged(account, traffic))
       account = await this.lookInDeadLetters(account, traffic);
@@ -68,22 +85,18 @@ export class Comparison {
 
   /** Leaves out the entries of publishers that are down, because they may have been handled since they were last looked for. */
   private findLosses(account: Account): readonly Entry[] {
-    return findNewLosses({ ...account, entries: account.entries.filter((entry) => this.eventIds.has(keyOf(entry))) });
+    const entries = account.entries.filter((entry) => this.eventIds.has(keyOf(entry)));
+    return findNewLosses({ ...account, entries }, this.options.intervalMs);
   }
 
   /** Removes the entries that were handled or dropped, or can no longer be judged, and notes where the others are. */
-  private async lookForEntries(
-    account: Account,
-    publisher: Publisher,
-    traffic: Traffic,
-    isConclusive: boolean,
-  ): Promise<Account> {
+  private async lookForEntries(stored: Account, publisher: Publisher, { lists, isConclusive }: Check): Promise<Account> {
     const { subscription } = this.options;
     const { database } = publisher;
     const own = new Map(
-      account.entries.filter((entry) => entry.publisher === database.service).map((entry) => [entry.position, entry]),
+      stored.entries.filter((entry) => entry.publisher === database.service).map((entry) => [entry.position, entry]),
     );
-    if (own.size === 0) return account;
+    if (own.size === 0) return stored;
 
     const logged = await readEventKeys(database, database.service, [...own.keys()]);
     // A deploy that changes a route does not end a loss that was already reported.
@@ -92,23 +105,39 @@ export class Comparison {
       lost.has(event.position) ? isRemembered(event, subscription) : isExpected(event, publisher, subscription),
     );
     const unhandled = await keepUnhandled(subscription, expected);
+    const handled = without(expected, unhandled);
+    const account = await this.noteDeliveries(stored, publisher, handled);
     const entries = account.entries.filter((entry) => entry.publisher !== database.service);
     if (unhandled.length === 0) return { ...account, entries };
 
-    const { stored, dropped } = await searchTables(subscription, publisher, unhandled);
-    const isReplaying = await hasOpenReplay(publisher, subscription);
-    const findPlace = (position: string, id: string): Sighting['place'] => {
-      if (stored.has(position)) return 'stored';
-      return traffic.inFlight.has(id) ? 'in flight' : 'nowhere';
-    };
-    for (const { position, id, time } of unhandled) {
+    const tables = await searchTables(subscription, publisher, unhandled);
+    const isReplaying = lost.size > 0 && (await isSendingAgain(publisher, subscription));
+    // Only a watched event shows how far the consumer has come, because any other may be an old retry.
+    const head = handled.find(({ position }) => own.get(position)?.isWatched);
+    const overtaken = head && findOvertaken(expected, head);
+    let storedCount = 0;
+    for (const event of unhandled) {
+      const { position, id, time } = event;
       const entry = own.get(position);
       // After a restore of the publisher, the position can belong to another event.
-      if (entry?.time !== time || dropped.has(position)) continue;
+      if (entry?.time !== time || tables.dropped.has(position)) continue;
+      const place = tables.stored.has(position) ? 'stored' : findInLists(id, lists);
+      if (place === 'stored') storedCount += 1;
+      if (place === 'stored' && storedCount > maxStored) continue;
+
+      const isOvertaken = overtaken ? overtaken.has(position) : entry.checks > 0;
+      const hasLeftQueue = isOvertaken || (entry.since ?? Infinity) < (account.deliveredUntil ?? 0);
       this.eventIds.set(keyOf(entry), id);
-      entries.push(afterSighting(entry, { place: findPlace(position, id), isConclusive, isReplaying }));
+      entries.push(afterSighting(entry, { place, hasLeftQueue, isConclusive, isReplaying }));
     }
     return { ...account, entries };
+  }
+
+  /** A handled event was behind everything that the queue held when the event was appended to its log. */
+  private async noteDeliveries(account: Account, publisher: Publisher, handled: readonly EventKey[]): Promise<Account> {
+    if (account.entries.length === 0) return account;
+    const appendedAt = await findLastDelivery(this.options.subscription, handled);
+    return { ...account, deliveredUntil: Math.max(account.deliveredUntil ?? 0, appendedAt - publisher.clockOffsetMs) };
   }
 
   private async lookInDeadLetters(account: Account, { deadLetters: length }: Traffic): Promise<Account> {
@@ -121,7 +150,8 @@ export class Comparison {
     return { ...account, entries, letters: { length, unread: letterIds ? 0 : length } };
   }
 
-  private async addNewEvents(account: Account, publisher: Publisher): Promise<Account> {
+  private async addNewEvents(stored: Account, publisher: Publisher, lists: Lists): Promise<Account> {
+    let account = stored;
     const { subscription } = this.options;
     const { database } = publisher;
     const { service } = database;
@@ -129,13 +159,20 @@ export class Comparison {
     const entries = new Map(account.entries.map((entry) => [keyOf(entry), entry]));
     let cursor = Object.hasOwn(account.cursors, service) ? account.cursors[service] : undefined;
     cursor ??= await findCheckpointBefore(database, findBeginning(publisher, subscription));
+    // Events that follow one that still waits have not been delivered either, however late they are found.
+    const newest = account.entries.findLast((entry) => entry.publisher === service);
+    const isBehindBacklog = newest?.isWatched === true && newest.checks === 0;
 
     const deadline = performance.now() + maxReadMs;
     while (entries.size < maxEntries && performance.now() < deadline) {
       const page = await readPublishedKeys(database, { service, patterns, after: cursor });
       const expected = page.events.filter((event) => isExpected(event, publisher, subscription));
-      for (const { position, time } of await keepUnhandled(subscription, expected)) {
-        const entry: Entry = { publisher: service, position, time, state: 'suspect', checks: 0 };
+      const unhandled = await keepUnhandled(subscription, expected);
+      account = await this.noteDeliveries(account, publisher, without(expected, unhandled));
+      for (const event of unhandled) {
+        const { position, id, time } = event;
+        const isWatched = (isBehindBacklog || isWatchedFromStart(event, publisher, account, lists)) && !lists.returned.has(id);
+        const entry: Entry = { publisher: service, position, time, state: 'suspect', checks: 0, since: Date.now(), isWatched };
         entries.set(keyOf(entry), entry);
       }
       cursor = page.reached;
@@ -145,14 +182,41 @@ export class Comparison {
   }
 }
 
+const without = (events: readonly EventKey[], others: readonly EventKey[]): readonly EventKey[] => {
+  const excluded = new Set(others);
+  return events.filter((event) => !excluded.has(event));
+};
+
+const findInLists = (eventId: string, { returned, inFlight }: Lists): Sighting['place'] => {
+  if (returned.has(eventId)) return 'returned';
+  return inFlight.has(eventId) ? 'in flight' : 'nowhere';
+};
+
+/**
+ * The positions of the events that were published before `head`, the oldest event that the consumer has just handled. The relay follows the order
+ * of commits, so the events of a transaction that overlaps with the head's may still be in the queue. The events of a transaction share their
+ * `appendedAt`.
+ */
+const findOvertaken = (events: readonly EventKey[], head: EventKey): ReadonlySet<string> => {
+  const index = events.indexOf(head);
+  const overlapping = new Set(events.slice(index).map(({ appendedAt }) => appendedAt));
+  const earlier = events
+    .slice(0, index)
+    .filter(({ appendedAt }) => appendedAt === head.appendedAt || !overlapping.has(appendedAt));
+  return new Set(earlier.map(({ position }) => position));
+};
+
 const haveLettersChanged = (account: Account, { deadLetters }: Traffic): boolean => {
-  const reliesOnLetters = account.letters.unread > 0 || account.entries.some(({ state }) => state === 'dead letter');
+  const reliesOnLetters =
+    account.letters.unread > 0 || account.entries.some((entry) => entry.state === 'dead letter' || isLost(entry));
   return reliesOnLetters && deadLetters !== account.letters.length;
 };
 
-const hasOpenReplay = async ({ database }: Publisher, { consumer }: Subscription): Promise<boolean> => {
+/** The events of a replay that has just ended get two minutes to arrive, before they can be resent again. */
+const isSendingAgain = async ({ database }: Publisher, { consumer }: Subscription): Promise<boolean> => {
   const rows = await database.query({
-    text: 'select 1 from eventing.replays where service = $1 and consumer = $2 and outcome is null limit 1',
+    text: `select 1 from eventing.replays where service = $1 and consumer = $2
+           and (outcome is null or (outcome = 'done' and finished_at > now() - interval '2 minutes')) limit 1`,
     values: [database.service, consumer],
   });
   return rows.length > 0;

@@ -58,12 +58,20 @@ export const listLostEvents = async (accounts: Accounts, query: LostEventQuery):
     const names = { consumer: finding.store.consumer, publisher: finding.publisher.service };
     list.logsBehind.push(...finding.unlogged.slice(-1).map((eventId) => ({ ...names, eventId })));
     if (finding.lost.length === 0) continue;
-    list.totals.push({ ...names, count: finding.lost.length });
+    list.totals.push({ ...names, count: finding.lost.length, ordered: await isOrdered(finding.store) });
     const events = await readOldest(finding, query.limit).catch(() => undefined);
     if (events) list.data.push(...events);
     else if (!list.unavailable.includes(names.publisher)) list.unavailable.push(names.publisher);
   }
   return { ...list, data: list.data.toSorted((a, b) => a.time.localeCompare(b.time)).slice(0, query.limit) };
+};
+
+const isOrdered = async ({ database, consumer }: AccountStore): Promise<boolean> => {
+  const rows = await database.query({
+    text: 'select 1 from eventing.consumers where consumer = $1 and ordered',
+    values: [consumer],
+  });
+  return rows.length > 0;
 };
 
 const readOldest = async ({ store, publisher, lost }: Finding, limit: number): Promise<readonly LostEvent[]> => {
@@ -89,9 +97,7 @@ export const readAccountProblems = async (accounts: Accounts, database: ServiceD
     const losses = findings.filter(({ lost }) => lost.length > 0);
     if (losses.length > 0) problems.push(await describeLoss(store, account, losses));
     problems.push(...findings.filter(({ unlogged }) => unlogged.length > 0).map(describeLogBehind));
-    // New suspects are usually a backlog, which clears by itself.
-    const lasting = account.entries.filter(({ state, checks }) => state !== 'suspect' || checks >= checksUntilLost);
-    if (lasting.length >= maxEntries)
+    if (isFull(account))
       problems.push(
         describeUnchecked(store.consumer, `${counted(maxEntries, 'earlier event')} are lost, waiting or dead letters`),
       );
@@ -101,18 +107,47 @@ export const readAccountProblems = async (accounts: Accounts, database: ServiceD
   return problems;
 };
 
+/** A backlog can fill an account too, but that stops no check, because the oldest events leave the account as they are handled. */
+const isFull = ({ entries, samples = [] }: Account): boolean => {
+  const recent = samples.slice(-checksUntilLost);
+  const hasBacklog = recent.some(({ waiting }) => waiting > maxEntries / 2);
+  return entries.length >= maxEntries && recent.length === checksUntilLost && !hasBacklog;
+};
+
 const describeLoss = async (store: AccountStore, account: Account, losses: readonly Finding[]): Promise<SystemProblem> => {
   const entries = losses.flatMap(({ lost }) => lost);
   const publishers = losses.map(({ publisher }) => publisher.service).join(' and ');
   const sentences = [`It never handled ${counted(entries.length, 'event')} from ${publishers}.`];
-  if (entries.every(({ state }) => state === 'resent'))
+  const failures = (await Promise.all(losses.map(readReplayFailure))).flat();
+  if (failures.length > 0) sentences.push(...failures);
+  else if (entries.every(({ state }) => state === 'resent'))
     sentences.push('Sending again was requested. If this problem stays, check the list of replays and that the publisher runs.');
-  else if (await hasHandledSince(store, Math.min(...entries.map(({ time }) => time))))
+  else if (await hasHandledSince(store, findOldestTime(entries)))
     sentences.push('A queue was probably purged, unbound or replaced, or another program reads it.');
   else sentences.push('It has finished nothing since, so either an instance has stalled, or its queue has lost messages.');
   const unseen = (account.unseen.at(-1) ?? 0) + account.letters.unread;
   if (unseen > 0) sentences.push(`The count may include ${counted(unseen, 'message')} in retry or dead-letter queues.`);
   return { service: store.consumer, code: 'events_lost', severity: 'error', message: sentences.join(' ') };
+};
+
+const findOldestTime = (entries: readonly Entry[]): number =>
+  entries.reduce((oldest, { time }) => Math.min(oldest, time), Infinity);
+
+/** Why the last request to send events again is not done. The replays of one request are created a microsecond apart. */
+const readReplayFailure = async ({ store, publisher, lost }: Finding): Promise<readonly string[]> => {
+  const reading = publisher.query<{ error: string; hasFailed: boolean }>({
+    text: `select error, outcome is not null as "hasFailed" from eventing.replays
+           where service = $1 and consumer = $2 and error is not null and created_at > $3
+             and created_at > (select max(created_at) - interval '${maxEntries} microseconds' from eventing.replays where service = $1 and consumer = $2)
+           order by created_at limit 1`,
+    values: [publisher.service, store.consumer, new Date(findOldestTime(lost))],
+  });
+  // A publisher that is down has a problem of its own, and must not hide the loss.
+  const rows = await reading.catch(() => []);
+  return rows.map(
+    ({ error, hasFailed }) =>
+      `The replay of ${publisher.service} ${hasFailed ? 'failed' : 'is waiting'}: ${error.replace(/\.$/, '')}.`,
+  );
 };
 
 const hasHandledSince = async ({ database, consumer }: AccountStore, time: number): Promise<boolean> => {

@@ -16,6 +16,8 @@ export interface Subscription {
   /** Every retry delay that the consumer has had, because the queue of an earlier delay can still hold messages. */
   readonly delays: readonly number[];
   readonly inboxMs: number;
+  /** When an instance last started, by the clock of its database. */
+  readonly startedAt: number;
   /** The inbox may have forgotten the events up to this time. */
   readonly forgottenUntil: number;
 }
@@ -34,6 +36,14 @@ interface RouteRow {
   readonly now: Date;
 }
 
+interface BindingRow extends RouteRow {
+  readonly pattern: string;
+  readonly delays: readonly number[];
+  readonly inboxMs: number;
+  readonly startedAt: Date;
+  readonly forgotten: Date;
+}
+
 /** Undefined for a consumer that cannot be judged, because it has its own message format or has not run on this release. */
 export const readSubscription = async (
   database: ServiceDatabase,
@@ -41,8 +51,8 @@ export const readSubscription = async (
   namespace: string,
 ): Promise<Subscription | undefined> => {
   const askedAt = Date.now();
-  const rows = await database.queryOptional<RouteRow & { pattern: string; delays: number[]; inboxMs: number; forgotten: Date }>({
-    text: `select pattern, transport, since, bindings.delays, inbox_ms as "inboxMs", now(),
+  const rows = await database.queryOptional<BindingRow>({
+    text: `select pattern, transport, since, bindings.delays, inbox_ms as "inboxMs", started_at as "startedAt", now(),
              greatest(now() - least(inbox_ms, 1e12) * interval '1 ms',
                (select until from eventing.deleted_events where service = 'inbox:' || $1)) as forgotten
            from eventing.bindings join eventing.consumers using (consumer)
@@ -59,6 +69,7 @@ export const readSubscription = async (
     bindings: rows.map(({ pattern, transport, since }) => ({ pattern, transport, since: since.getTime() - offsetMs })),
     delays: [...new Set(rows.flatMap(({ delays }) => delays))],
     inboxMs: first.inboxMs,
+    startedAt: first.startedAt.getTime(),
     forgottenUntil: first.forgotten.getTime(),
   };
 };

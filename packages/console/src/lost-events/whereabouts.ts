@@ -1,7 +1,8 @@
 // The places where a published event can be: the tables of its publisher and its consumer, the consumer's instances, and RabbitMQ.
-import { countQueues, defaultRetryPolicy, type EventKey, groupBy, readInFlight } from '@ordermill/eventing/internal';
+import { countQueues, defaultRetryPolicy, type EventKey, groupBy } from '@ordermill/eventing/internal';
 import type { QueueStatus } from '../dead-letters.js';
 import type { RabbitMqBroker } from '../rabbitmq/broker.js';
+import type { Sample } from './account.js';
 import type { Publisher, Subscription } from './subscription.js';
 
 /** Leaves out the events that the consumer has handled. `offset 0` makes PostgreSQL look up each record, also without statistics. */
@@ -19,6 +20,23 @@ export const keepUnhandled = async (
     values: [consumer, events.map(({ source }) => source), events.map(({ id }) => id)],
   });
   return rows.flatMap(({ number }) => events[number - 1] ?? []);
+};
+
+/**
+ * When the newest of these handled events was appended to the log, or 0. It compares the event's time as well, because the record of an
+ * earlier event with the same id says nothing about the queue.
+ */
+export const findLastDelivery = async ({ database, consumer }: Subscription, handled: readonly EventKey[]): Promise<number> => {
+  const newest = handled.slice(-20);
+  if (newest.length === 0) return 0;
+  const rows = await database.query<{ number: number }>({
+    text: `select number::int from unnest($2::text[], $3::text[], $4::float8[]) with ordinality as event (source, id, time, number)
+           where exists (select from ${await database.handledMessages()}
+                         where source = event.source and id = event.id and service = $1
+                           and abs(date_part('epoch', event_time) * 1000 - event.time) < 2 offset 0)`,
+    values: [consumer, newest.map(({ source }) => source), newest.map(({ id }) => id), newest.map(({ time }) => time)],
+  });
+  return Math.max(0, ...rows.map(({ number }) => newest[number - 1]?.appendedAt ?? 0));
 };
 
 /** The positions of the events that wait in a table, and of those that were dropped on purpose. */
@@ -69,36 +87,37 @@ interface Trace {
   readonly at?: Date | null;
 }
 
-export interface Traffic {
+export interface Traffic extends Pick<Sample, 'at' | 'retries'> {
   /** The messages that wait for a slot, on RabbitMQ and in the tables. */
   readonly waiting: number;
-  /** Whether RabbitMQ has delivered all messages of the queue, and every instance says which of them it has. */
-  readonly hasCaughtUp: boolean;
-  /** The ids of the events that instances have received and not acknowledged. */
-  readonly inFlight: ReadonlySet<string>;
-  /** The number of messages whose ids are unknown. Reading a retry queue would disturb its delays. */
-  readonly unseen: number;
+  /** Whether RabbitMQ has a consumer for the queue. A quorum queue without a leader looks empty, but has no consumers either. */
+  readonly isAttached: boolean;
+  /** Whether RabbitMQ has delivered all messages of the queue. */
+  readonly isEmpty: boolean;
   /** The length of the dead-letter queue on RabbitMQ. */
   readonly deadLetters: number;
 }
 
-/** `broker` is undefined for a consumer that does not use RabbitMQ. */
+/** Only counts, because reading a retry queue would disturb its delays. `broker` is undefined for a consumer that does not use RabbitMQ. */
 export const readTraffic = async (subscription: Subscription, broker: RabbitMqBroker | undefined): Promise<Traffic> => {
   const { database, consumer } = subscription;
+  const at = Date.now();
   const [counts] = await countQueues(database, [consumer]);
   const stored = counts?.waiting ?? 0;
-  if (!broker) return { waiting: stored, hasCaughtUp: true, inFlight: new Set(), unseen: 0, deadLetters: 0 };
+  if (!broker) return { at, waiting: stored, isAttached: true, isEmpty: true, retries: [], deadLetters: 0 };
 
   const queues = await broker.lengths(consumer, [...subscription.delays, ...defaultRetryPolicy.delays]);
-  const sum = (role: QueueStatus['role'], field: 'ready' | 'consumers'): number =>
-    queues.filter((queue) => queue.role === role).reduce((total, queue) => total + queue[field], 0);
-  const inFlight = await readInFlight(database, consumer);
+  const find = (role: QueueStatus['role']): QueueStatus | undefined => queues.find((queue) => queue.role === role);
+  const { ready = 0, consumers = 0 } = find('events') ?? {};
   return {
-    waiting: stored + sum('events', 'ready'),
-    // A quorum queue without a leader also looks empty, but then it has no consumers either.
-    hasCaughtUp: sum('events', 'ready') === 0 && sum('events', 'consumers') > 0 && inFlight !== undefined,
-    inFlight: new Set(inFlight?.ids),
-    unseen: sum('retry', 'ready') + (inFlight?.unlisted ?? 0),
-    deadLetters: sum('dead letters', 'ready'),
+    at,
+    waiting: stored + ready,
+    isAttached: consumers > 0,
+    isEmpty: consumers > 0 && ready === 0,
+    // The name of a retry queue ends with its delay.
+    retries: queues
+      .filter((queue) => queue.role === 'retry' && queue.ready > 0)
+      .map(({ queue, ready: count }) => ({ delay: Number(queue.split('.').at(-1)), count })),
+    deadLetters: find('dead letters')?.ready ?? 0,
   };
 };

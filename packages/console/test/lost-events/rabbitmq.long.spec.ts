@@ -1,5 +1,5 @@
-import type { AuditEntry, ConsumerReplay, SystemProblem } from '@ordermill/contracts/library';
-import { RetryAfter } from '@ordermill/eventing';
+import type { AuditEntry, ConsumerReplay, LostEvent, SystemProblem } from '@ordermill/contracts/library';
+import { type ConsumerOptions, RetryAfter } from '@ordermill/eventing';
 import { readInFlight } from '@ordermill/eventing/internal';
 import { fromPg } from '@ordermill/eventing/pg';
 import { until } from '@ordermill/testbed';
@@ -7,6 +7,7 @@ import { expect } from 'chai';
 import sinon from 'sinon';
 import { isDiscarded } from '../../src/journey.js';
 import { Accounts } from '../../src/lost-events/accounts.js';
+import { checksOfPatience } from '../../src/lost-events/verdict.js';
 import { type AccountedServices, openAccountedServices } from '../support/accounted-services.js';
 import { privateRabbitmq } from '../support/rabbitmq.js';
 
@@ -60,6 +61,39 @@ describe('The account of events on RabbitMQ', () => {
   };
   const readLossProblems = async () =>
     (await system.ops.list<SystemProblem>('/problems')).filter(({ code }) => code === 'events_lost');
+
+  const numbered = (name: string, count: number): string[] => Array.from({ length: count }, (_, index) => `${name} ${index}`);
+  /** Starts a consumer that finishes an attempt only when the test lets it, and whose lists a check has read. */
+  const consumeOneByOne = async (options: ConsumerOptions = {}, failingOnce: readonly string[] = []) => {
+    const attempted: string[] = [];
+    let allowed = 0;
+    release = () => (allowed = Infinity);
+    await system.consume({ concurrency: 1, prefetch: 1, timeoutMs: hourMs, ...options }, async (id) => {
+      const isFirstAttempt = !attempted.includes(id);
+      const number = attempted.push(id);
+      await until(() => number <= allowed, Boolean, { timeoutMs: 120_000 });
+      if (isFirstAttempt && failingOnce.includes(id)) fail();
+    });
+    await until(async () => (await readInFlight(system.databases[1], 'mail.send'))?.returned, Boolean, { timeoutMs: 30_000 });
+    await system.openAccounts().check();
+    return {
+      /** Lets this many attempts end, and waits until the next one has begun. */
+      pass: async (attempts: number): Promise<void> => {
+        allowed += attempts;
+        await until(() => attempted.length > allowed);
+      },
+      open: async (events: number): Promise<void> => {
+        release?.();
+        await system.untilRow(`inbox having count(*) = ${events}`);
+      },
+    };
+  };
+  const untilReturned = (id: string) =>
+    until(
+      async () => (await readInFlight(system.databases[1], 'mail.send'))?.returned?.some(({ ids }) => ids.includes(id)),
+      Boolean,
+      { timeoutMs: 30_000 },
+    );
 
   /** In each of these, an event is in the log and not in the inbox, or the other way round. */
   const harmless: Record<string, () => Promise<unknown>> = {
@@ -205,6 +239,42 @@ describe('The account of events on RabbitMQ', () => {
       release?.();
       await system.untilRow('inbox having count(*) = 4');
     },
+    'a retry that has returned to the end of a backlog': async () => {
+      const gate = await consumeOneByOne({ retry: { attempts: 1, delays: [300] } }, ['retried']);
+      await system.publish(['retried', ...numbered('waiting', 6)]);
+      await gate.pass(3);
+      await system.untilLength('', 4);
+      await untilReturned('retried');
+      expect(await system.findLost()).to.deep.equal([]);
+      await gate.open(7);
+    },
+    'a backlog, and a second event with the id of a handled one': async () => {
+      const gate = await consumeOneByOne();
+      await system.publish(['twice', ...numbered('waiting', 4)]);
+      await gate.pass(1);
+      await system.openAccounts().check();
+      await system.publish(['twice']);
+      expect(await system.findLost()).to.deep.equal([]);
+      await gate.open(5);
+    },
+    'a backlog of two transactions that committed in the other order': async () => {
+      const gate = await consumeOneByOne();
+      await fromPg(system.pools.crm).transaction(async (tx) => {
+        const append = (ids: readonly string[]) =>
+          system.crm().publish(
+            tx,
+            ids.map((id) => ({ type: 'user.created', subject: id, eventId: id, data: {} })),
+          );
+        await append(numbered('slow', 3));
+        await system.publish(numbered('quick', 2));
+        await append(['slow and last']);
+      });
+      await system.untilPublished();
+      await system.openAccounts().check();
+      await gate.pass(1);
+      expect(await system.findLost()).to.deep.equal([]);
+      await gate.open(6);
+    },
     'an event that an instance of the previous release holds': async () => {
       await (await system.consume()).stop();
       await system.publish(['a']);
@@ -226,14 +296,16 @@ describe('The account of events on RabbitMQ', () => {
       expect(await system.findLost()).to.deep.equal(['lost']);
     });
 
-  it('reports a loss only if more events are missing than the retry queues hold, also those of an earlier deploy', async () => {
+  it('reports a loss after a deploy only if more events are missing than the retry queues hold, also those of earlier delays', async () => {
     const earlier = await system.consume(withRetry, fail);
     await system.publish(['a']);
     await system.untilLength(`.retry.${hourMs}`, 1);
     await earlier.stop();
-    await system.consume();
+    const later = await system.consume();
     expect(await system.findLost()).to.deep.equal([]);
     await system.lose('lost');
+    await later.stop();
+    await system.consume();
     expect(await system.findLost()).to.deep.equal(['a', 'lost']);
     expect((await readLossProblems())[0]?.message).to.include('may include 1 message in retry');
   });
@@ -247,6 +319,60 @@ describe('The account of events on RabbitMQ', () => {
     expect((await readLossProblems())[0]?.message).to.match(/2 events from crm.*stalled.*lost/);
     await handle('c');
     expect((await readLossProblems())[0]?.message).to.match(/2 events from crm.*purged/);
+  });
+
+  it('finds a loss in a long backlog, as soon as the consumer has handled a later event', async () => {
+    const gate = await consumeOneByOne();
+    await system.publish(['first']);
+    await system.lose('lost');
+    await system.publish(numbered('waiting', 1_200));
+    expect(await system.findLost()).to.deep.equal([]);
+    await gate.pass(2);
+    await system.openAccounts().check();
+    await gate.pass(1);
+    expect(await system.findLost()).to.deep.equal(['lost']);
+  });
+
+  it('finds a loss from before a deploy, although the queue is never empty', async () => {
+    await (await system.consume()).stop();
+    await system.lose('lost');
+    const gate = await consumeOneByOne();
+    await system.publish(numbered('waiting', 2));
+    const accounts = system.openAccounts();
+    for (const id of numbered('later', checksOfPatience + 6)) {
+      await system.publish([id]);
+      await gate.pass(1);
+      await accounts.check();
+    }
+    expect(await system.lengthOf()).to.equal(1);
+    expect(await readLossProblems()).to.have.length(1);
+    expect((await system.ops.list<LostEvent>('/lost-events')).map(({ eventId }) => eventId)).to.deep.equal(['lost']);
+  });
+
+  it('finds a loss while the retry queues hold more events than are missing for long', async () => {
+    const gate = await consumeOneByOne(withRetry, numbered('failing', 3));
+    await gate.open(0);
+    await system.publish(numbered('failing', 3));
+    await untilReturned('failing 2');
+    await system.lose('lost');
+    expect(await system.findLost()).to.deep.equal(['lost']);
+  });
+
+  it('keeps a loss after a replay that failed, says why, and can resend it again', async () => {
+    await system.consume({ ordered: true });
+    await system.lose('a');
+    await system.findLost();
+    expect((await system.ops.call('GET', '/lost-events')).body).to.have.nested.property('totals[0].ordered', true);
+    await system.crm().stop();
+    await system.ops.call('POST', '/lost-events/resend', {});
+    await system.pools.crm.query(
+      `update eventing.replays set outcome = 'failed', finished_at = now(), error = 'it has no queue'`,
+    );
+    expect(await system.findLost()).to.deep.equal(['a']);
+    expect((await readLossProblems())[0]?.message).to.include('The replay of crm failed: it has no queue.');
+    expect((await system.ops.call('POST', '/lost-events/resend', {})).body).to.include({ resent: 1 });
+    await system.openAccounts().check();
+    expect((await readLossProblems())[0]?.message).to.include('Sending again was requested');
   });
 
   it('finds an event that commits after a later one was checked', async () => {
@@ -348,7 +474,7 @@ describe('The account of events on RabbitMQ', () => {
   it('knows an event that has just been retried, although it is back in a retry queue', async () => {
     await system.consume({ retry: { attempts: 1, delays: [100, hourMs] } }, fail);
     await system.publish(['a']);
-    await until(async () => (await readInFlight(system.databases[1], 'mail.send'))?.ids.includes('a') === true);
+    await untilReturned('a');
     await system.untilLength(`.retry.${hourMs}`, 1);
     await system.lose('b', 'c');
     expect(await system.findLost()).to.deep.equal(['b', 'c']);

@@ -6,9 +6,9 @@ import { until } from '@ordermill/testbed';
 import { connect } from 'amqplib';
 import { expect } from 'chai';
 import pg from 'pg';
-import { checksUntilLost } from '../../src/lost-events/account.js';
 import { Accounts } from '../../src/lost-events/accounts.js';
 import { listLostEvents } from '../../src/lost-events/findings.js';
+import { checksOfPatience } from '../../src/lost-events/verdict.js';
 import { RabbitMqBroker } from '../../src/rabbitmq/broker.js';
 import { ServiceDatabase } from '../../src/service-database.js';
 import { openConsole } from './console.js';
@@ -102,7 +102,7 @@ export const openAccountedServices = async (brokerUrl: string, otherHostUrl: str
     untilRow: (from: string) => until(async () => (await pools.mail.query(`select from eventing.${from}`)).rows.length > 0),
     /** Runs more checks than a loss needs, by default in a console that has just started. Resolves with the ids of the lost events. */
     findLost: async (accounts = openAccounts()): Promise<readonly string[]> => {
-      for (let check = 0; check < checksUntilLost + 3; check += 1) {
+      for (let check = 0; check < checksOfPatience + 3; check += 1) {
         await accounts.check();
         expect([...accounts.failures]).to.deep.equal([]);
       }

@@ -167,7 +167,11 @@ export class Runtime {
         })),
         isBound,
         listInFlight: () =>
-          new Map(this.consumers.flatMap(({ definition, inFlightIds }) => (inFlightIds ? [[definition.name, inFlightIds]] : []))),
+          new Map(
+            this.consumers.flatMap(({ definition, inFlightIds: ids, returned }) =>
+              ids ? [[definition.name, { ids, returned }]] : [],
+            ),
+          ),
         onHeartbeat: async () => {
           if (await mayPublish()) await refreshSettings(log.database, this.relay.id, this.settings);
           await Promise.all(this.parts.map(async (part) => part.onHeartbeat?.()));

@@ -10,7 +10,17 @@ import {
 import { type Command, Option } from 'commander';
 import type { Session } from '../client.js';
 import { code, trimmed } from '../input.js';
-import { CommandFailure, confirm, count, printResult, tableOf, timeText, warnUnavailable, wholeNumber } from '../terminal.js';
+import {
+  CommandFailure,
+  confirm,
+  count,
+  printResult,
+  tableOf,
+  timeText,
+  warn,
+  warnUnavailable,
+  wholeNumber,
+} from '../terminal.js';
 
 interface ListOptions extends Omit<ResendLostBody, 'eventId'> {
   readonly limit: number;
@@ -59,6 +69,13 @@ const list = async (session: Session, options: ListOptions): Promise<void> => {
 };
 
 const resend = async (session: Session, body: ResendLostBody): Promise<void> => {
+  const { totals } = await readList(session, { ...body, limit: 1 });
+  for (const consumer of new Set(totals.filter(({ ordered }) => ordered).map((each) => each.consumer)))
+    warn(
+      session,
+      `${consumer} is an ordered consumer, but these events will arrive after newer ones that it has already handled.`,
+    );
+
   const result = await session.client.call(lostEventOperations.resendLostEvents, resendLostResponse, { body });
   const progress = `To see the progress, run: ${session.programName} replays list`;
   printResult(session, result, [

@@ -27,12 +27,18 @@ describe('ordermill lost-events', () => {
   });
 
   it('resends without asking, and fails if a service was left out', async () => {
-    api.answerWith([200, { resent: 2, unavailable: ['voucher'] }]);
+    api.answerWith([200, list], [200, { resent: 2, unavailable: ['voucher'] }]);
     const { code, stdout, stderr } = await api.ordermill(['lost-events', 'resend', '--consumer', 'payment']);
-    expect(api.requests[0]).to.deep.include({ line: 'POST /api/ops/lost-events/resend', body: { consumer: 'payment' } });
+    expect(api.requests[1]).to.deep.include({ line: 'POST /api/ops/lost-events/resend', body: { consumer: 'payment' } });
     expect(stdout).to.include('Sending 2 events again.');
-    expect(stderr).to.include('No answer from voucher');
+    expect(stderr).to.include('No answer from voucher').and.not.include('ordered');
     expect(code).to.equal(1);
+  });
+
+  it('warns that an ordered consumer gets the events late, before it resends them', async () => {
+    api.answerWith([200, { ...list, totals: [{ ...route, count: 1, ordered: true }] }], [500, {}]);
+    const { stderr } = await api.ordermill(['lost-events', 'resend']);
+    expect(stderr).to.include('payment is an ordered consumer, but these events will arrive after newer ones');
   });
 
   it('prints its advice in the way in which it was called', async () => {
@@ -42,7 +48,7 @@ describe('ordermill lost-events', () => {
       [['--url', api.url, '--token', 'secret'], {}, `ordermill --url ${api.url}`],
     ] as const;
     for (const [flags, env, expected] of calls) {
-      api.answerWith([200, { resent: 1, unavailable: [] }]);
+      api.answerWith([200, list], [200, { resent: 1, unavailable: [] }]);
       expect((await api.ordermill(['lost-events', 'resend', ...flags], { env })).stdout).to.include(
         `run: ${expected} replays list`,
       );

@@ -25,9 +25,17 @@ const lostEvent = route.extend({
   status: z.enum(['lost', 'resending']),
 });
 
+const total = route.extend({
+  count: z.int(),
+  ordered: z
+    .boolean()
+    .optional()
+    .meta({ description: 'Whether the consumer relies on the order of events, which a resend cannot keep.' }),
+});
+
 export const lostEventList = z.object({
   data: z.array(lostEvent),
-  totals: z.array(route.extend({ count: z.int() })).meta({ description: 'All lost events, also those beyond `limit`.' }),
+  totals: z.array(total).meta({ description: 'All lost events, also those beyond `limit`.' }),
   logsBehind: z
     .array(route.extend({ eventId }))
     .meta({ description: 'Publishers whose log lacks an event that the consumer has handled.' }),
@@ -58,7 +66,7 @@ export const lostEventOperations = {
     method: 'get',
     path: '/api/ops/lost-events',
     summary: 'List the events that never reached a consumer, oldest first',
-    description: 'The console checks in the background, so a loss appears a few minutes after the consumer has caught up.',
+    description: 'The console checks in the background, so a loss appears a few minutes after the consumer has passed the event.',
     query: lostEventQuery,
     responses: { 200: { description: 'The lost events.', body: lostEventList } },
     examples: { all: { summary: 'All consumers', leadsTo: 200 } },

@@ -8,6 +8,7 @@ import {
   type Problem,
   type Receiver,
   release,
+  type Returned,
   type Subscription,
 } from '../../core/ports.js';
 import { afterOutage } from '../../engine/uncounted-retries.js';
@@ -18,8 +19,8 @@ import { createDispatcher, type Dispatcher } from './dispatchers.js';
 import { toMessage } from './messages.js';
 import { PendingCopies } from './pending-copies.js';
 import { type Publisher, Unroutable } from './publisher.js';
-import { RecentRetries } from './recent-retries.js';
 import { RetryPublisher } from './retry-publisher.js';
+import { ReturnedMessages } from './returned-messages.js';
 import { UnorderedQueue } from './topology.js';
 
 interface ReceiverOptions {
@@ -41,7 +42,7 @@ export class RabbitMqReceiver implements Receiver {
   private readonly stopping = new AbortController();
   private readonly draining = new AbortController();
   private readonly running: Promise<void>;
-  private readonly recentRetries = new RecentRetries();
+  private readonly returnedMessages = new ReturnedMessages();
   private channel: DeliveryChannel | undefined;
   /** Aborted when the current channel is closed or the consumer drains. */
   private delivering = new AbortController();
@@ -74,7 +75,11 @@ export class RabbitMqReceiver implements Receiver {
   }
 
   get inFlightIds(): readonly string[] {
-    return [...new Set([...(this.channel?.listInFlight() ?? []), ...this.recentRetries.list()])];
+    return this.channel?.listInFlight() ?? [];
+  }
+
+  get returned(): Returned {
+    return this.returnedMessages.list();
   }
 
   get attached(): boolean {
@@ -153,6 +158,7 @@ export class RabbitMqReceiver implements Receiver {
       await channel.ended;
     } finally {
       this.channel = undefined;
+      for (const id of channel.listInFlight()) this.returnedMessages.add(id);
       this.dispatcher.dropWaiting?.();
       this.delivering.abort();
       await channel.close();
@@ -160,7 +166,6 @@ export class RabbitMqReceiver implements Receiver {
   }
 
   private receive(message: ConsumeMessage, channel: DeliveryChannel): void {
-    if (message.properties.headers?.['x-death']) this.recentRetries.add(message.properties.messageId);
     if (!this.draining.signal.aborted) this.dispatcher.dispatch({ message, channel, read: toMessage(message) });
   }
 
@@ -176,6 +181,7 @@ export class RabbitMqReceiver implements Receiver {
   }
 
   private settleOne(delivery: Delivery, outcome: Outcome = release): void {
+    if (outcome.type === 'retry' || outcome.type === 'release') this.returnedMessages.add(delivery.message.properties.messageId);
     switch (outcome.type) {
       case 'done':
         return delivery.channel.ack(delivery.message);

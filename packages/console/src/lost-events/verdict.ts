@@ -1,0 +1,71 @@
+// When a missing event counts as lost. RabbitMQ can only count the messages in its queues, so there are two rules: a quick one for events that no
+// instance has retried, and a slow one that counts the retries.
+import { type Account, checksUntilLost, type Entry, type Sample } from './account.js';
+
+/** After a restart, RabbitMQ can hold due retries out of sight for 180 seconds, which are nine checks. */
+export const checksOfPatience = 10;
+
+const maxSamples = 100;
+
+/** The suspects that are lost, unless they are in the dead-letter queue. `intervalMs` is the time between two checks. */
+export const findNewLosses = (account: Account, intervalMs: number): readonly Entry[] => {
+  const suspects = account.entries.filter(({ state }) => state === 'suspect');
+  return [...new Set([...findNeverRetried(suspects, account), ...findSurplus(suspects, account, intervalMs)])];
+};
+
+/** A watched event is in no retry queue. So once it has left the consumer's queue, only an instance or the dead-letter queue can have it. */
+const findNeverRetried = (suspects: readonly Entry[], { samples = [], letters }: Account): readonly Entry[] => {
+  const overdue = suspects.filter(({ isWatched, checks }) => isWatched && checks >= checksUntilLost);
+  return overdue.length > highest(samples, ({ unlisted }) => unlisted) + letters.unread ? overdue : [];
+};
+
+/**
+ * An event that was already missing at the start of the window, and has not turned up since, can only be in a retry queue. If it had been
+ * missing for longer than a queue's delay, it is not in that queue either, because its instance would have listed it on its return. So the
+ * suspects are counted once for each delay, and short retries of other events cannot hide a loss.
+ */
+const findSurplus = (suspects: readonly Entry[], account: Account, intervalMs: number): readonly Entry[] => {
+  const window = findWindow(account, intervalMs);
+  const [start] = window;
+  if (!start) return [];
+  const { disturbedAt = 0, letters } = account;
+  const isMissingFor = (delay: number, { since = Infinity }: Entry): boolean =>
+    delay === 0 ? since < start.deliveredUntil : Math.max(since, disturbedAt) + delay < start.deliveredUntil;
+
+  const delays = new Set(window.flatMap(({ retries }) => retries.map(({ delay }) => delay)));
+  return [0, ...delays].flatMap((delay) => {
+    const overdue = suspects.filter((entry) => isMissingFor(delay, entry));
+    const explained = highest(window, (sample) => countRetries(sample, delay) + sample.unlisted) + letters.unread;
+    return overdue.length > explained ? overdue : [];
+  });
+};
+
+/**
+ * The newest samples, going back far enough that two kinds of retries which are in no count must have arrived since: those that RabbitMQ hid
+ * after a restart, and those that had returned to the end of a backlog. Empty if there are not enough samples yet.
+ */
+const findWindow = ({ samples = [], deliveredUntil = 0 }: Account, intervalMs: number): readonly Sample[] => {
+  const now = samples.at(-1)?.at ?? 0;
+  // Several consoles check a little more often than one, so the time must have passed too.
+  const latest = Math.min(now - (checksOfPatience - 0.5) * intervalMs, deliveredUntil);
+  const start = samples.slice(0, -checksOfPatience).findLastIndex(({ at }) => at <= latest);
+  return start < 0 ? [] : samples.slice(start);
+};
+
+/** Keeps the samples that a later window can need. During a long backlog, those in the middle are merged. */
+export const addSample = (account: Account, sample: Sample, intervalMs: number): Account => {
+  const all = [...(account.samples ?? []), sample];
+  const window = findWindow({ ...account, samples: all }, intervalMs);
+  const samples = window.length > 0 ? window : all;
+  const middle = maxSamples / 2;
+  const [first, second] = samples.slice(middle);
+  if (samples.length <= maxSamples || !first || !second) return { ...account, samples };
+  const fuller = countRetries(second) > countRetries(first) ? second : first;
+  return { ...account, samples: samples.toSpliced(middle, 2, { ...first, retries: fuller.retries }) };
+};
+
+/** The messages in the retry queues whose delay is longer than `minDelay`. */
+export const countRetries = ({ retries }: Pick<Sample, 'retries'>, minDelay = -1): number =>
+  retries.filter(({ delay }) => delay > minDelay).reduce((sum, { count }) => sum + count, 0);
+
+const highest = (samples: readonly Sample[], count: (sample: Sample) => number): number => Math.max(0, ...samples.map(count));

@@ -1,0 +1,57 @@
+// Each instance lists the messages that it has given back to RabbitMQ within the last minute. If the checks have read these lists without a gap since
+// an event was published, and none of them named the event, then it is in no retry queue. Such an event is called watched.
+import { type EventKey, readInFlight } from '@ordermill/eventing/internal';
+import type { Account } from './account.js';
+import type { Publisher, Subscription } from './subscription.js';
+
+/** A list covers 60 seconds, and can be 15 seconds old when it is read. */
+const maxGapMs = 45_000;
+
+/** What the instances of a consumer say about their messages. */
+export interface Lists {
+  readonly readAt: number;
+  /** Whether every instance says which messages it has. */
+  readonly isKnown: boolean;
+  readonly inFlight: ReadonlySet<string>;
+  readonly unlisted: number;
+  readonly returned: ReadonlySet<string>;
+  /** Changes when an instance starts or stops, or when its list overflows. Undefined if a list is missing. */
+  readonly identity: string | undefined;
+}
+
+export const readLists = async ({ database, consumer, transport, startedAt }: Subscription): Promise<Lists> => {
+  const readAt = Date.now();
+  // The other transports give nothing back, because they keep an event in the database until it is handled.
+  const found = transport === 'rabbitmq' ? await readInFlight(database, consumer) : { ids: [], unlisted: 0, returned: [] };
+  return {
+    readAt,
+    isKnown: found !== undefined,
+    inFlight: new Set(found?.ids),
+    unlisted: found?.unlisted ?? 0,
+    returned: new Set(found?.returned?.flatMap(({ ids }) => ids)),
+    // The time of the last start reveals an instance that came and went between two checks.
+    identity: found?.returned && [startedAt, ...found.returned.map(({ listId }) => listId)].join(),
+  };
+};
+
+/**
+ * Ends the watch of all entries if a returned message may have been missed since the last check, and of those that this check cannot compare with
+ * the lists, because their publisher does not answer.
+ */
+export const continueWatch = (account: Account, { readAt, identity }: Lists, publishers: readonly Publisher[]): Account => {
+  const hasGap = account.entries.length > 0 && readAt - (account.watchedAt ?? 0) > maxGapMs;
+  const isDisturbed = hasGap || identity === undefined || identity !== account.lists;
+  const readable = new Set(publishers.map(({ database }) => database.service));
+  const entries = account.entries.map((entry) => ({
+    ...entry,
+    since: entry.since ?? readAt,
+    isWatched: entry.isWatched === true && !isDisturbed && readable.has(entry.publisher),
+  }));
+  return isDisturbed ? { ...account, entries, lists: identity ?? '', disturbedAt: readAt } : { ...account, entries };
+};
+
+/** Whether the lists cover the whole life of an event that a check has only just found. */
+export const isWatchedFromStart = (event: EventKey, publisher: Publisher, account: Account, { readAt }: Lists): boolean => {
+  const { disturbedAt = 0 } = account;
+  return event.appendedAt - publisher.clockOffsetMs > Math.max(disturbedAt, readAt - maxGapMs);
+};
