@@ -6,10 +6,10 @@ import { databaseUrlOf } from './stored-state.js';
 import type { ChaosSystem } from './system.js';
 
 /**
- * Does what an operator would do once the system is idle, but without the minutes between the console's checks. Resolves with the number of
- * resent events. Rejects if the console reports anything that the stray consumer does not explain.
+ * Does what an operator would do once the system is idle, but without the minutes between the console's checks. Resolves with the
+ * resent events, as `SERVICE EVENT-ID`. Rejects if the console reports anything that the stray consumer does not explain.
  */
-export const resendWhatWasLost = async ({ servers, databaseUrl, strayConsumer }: ChaosSystem): Promise<number> => {
+export const resendWhatWasLost = async ({ servers, databaseUrl, strayConsumer }: ChaosSystem): Promise<readonly string[]> => {
   const databases = serviceNames.map((service) => new ServiceDatabase(service, databaseUrlOf(databaseUrl, service)));
   const broker = new RabbitMqBroker([servers.broker.url]);
   const keepsLog = (service: string): boolean => service !== archiveService;
@@ -28,7 +28,8 @@ export const resendWhatWasLost = async ({ servers, databaseUrl, strayConsumer }:
     const unexplained = data.filter(({ consumer, eventId }) => !strayConsumer.taken.has(`${consumer} ${eventId}`));
     const [alarm] = [...unexplained, ...logsBehind];
     if (alarm) throw new Error(`the console reports a loss that no fault explains: ${JSON.stringify(alarm)}`);
-    return (await resendLostEvents(accounts, {}, 'chaos')).resent;
+    await resendLostEvents(accounts, {}, 'chaos');
+    return data.map(({ consumer, eventId }) => `${consumer} ${eventId}`);
   } finally {
     await Promise.all(databases.map((database) => database.close()));
   }

@@ -16,6 +16,7 @@ import {
 } from './faults.js';
 import { historiesAfter } from './histories.js';
 import { untilIdle } from './idle.js';
+import { LossReports } from './loss-reports.js';
 import { resendWhatWasLost } from './lost-events.js';
 import { clientOf, Load, type PlannedOrder, planOrders } from './orders.js';
 import { planPoisonMessages, type PoisonMessage, publishPoisonMessages } from './poison-messages.js';
@@ -131,7 +132,12 @@ const runOn = async (system: ChaosSystem, plan: Plan, { progress, signal, errors
     return `${clock(Date.now() - began)}  ${counts}${work && `, waiting for: ${work}`}`;
   });
   try {
-    const faults = await runLoadAndFaults(system, plan, load, { progress, signal });
+    const reports = new LossReports(system);
+    const loaded = new AbortController();
+    const [faults] = await Promise.all([
+      runLoadAndFaults(system, plan, load, { progress, signal }).finally(() => loaded.abort()),
+      reports.followUntil(loaded.signal),
+    ]);
     const loadMs = Date.now() - began;
     const settle = (): Promise<void> =>
       untilIdle({
@@ -143,8 +149,9 @@ const runOn = async (system: ChaosSystem, plan: Plan, { progress, signal, errors
     try {
       await settle();
       const resent = await resendWhatWasLost(system);
-      progress.print(`${clock(Date.now() - began)}  resending ${resent} lost events`);
-      if (resent > 0) await settle();
+      progress.print(`${clock(Date.now() - began)}  resending ${resent.length} lost events`);
+      checkReports(reports, resent, plan, { progress, fail });
+      if (resent.length > 0) await settle();
     } catch (error) {
       signal.throwIfAborted();
       fail(String(error));
@@ -155,6 +162,23 @@ const runOn = async (system: ChaosSystem, plan: Plan, { progress, signal, errors
     unfollow();
     await recorder.stop();
   }
+};
+
+const checkReports = (
+  reports: LossReports,
+  lost: readonly string[],
+  plan: Plan,
+  { progress, fail }: Pick<Run, 'progress' | 'fail'>,
+): void => {
+  const [falseAlarm] = reports.listFalseAlarms();
+  if (falseAlarm) fail(`the console reported a loss under load that no fault explains: ${falseAlarm}`);
+  const { listedMs, late } = reports.measureDelays(lost);
+  if (listedMs.length > 0)
+    progress.print(`${listedMs.length} of them were named under load, after at most ${clock(Math.max(...listedMs))}`);
+  // Other faults interrupt the checks, and so may delay a report.
+  const isOnlyFault = plan.faults.every(({ kind }) => kind === 'stray-consumer');
+  if (isOnlyFault && late.length > 0)
+    fail(`the console did not name ${late.length} losses within five minutes, such as ${late[0]}`);
 };
 
 /** Returns the faults. When one part fails, all end. */

@@ -3,8 +3,8 @@ import { type ChannelModel, connect } from 'amqplib';
 
 /** Another program that reads the services' queues by mistake, so that their messages are lost. */
 export class StrayConsumer {
-  /** `SERVICE EVENT-ID` for each message that it has acknowledged. */
-  readonly taken = new Set<string>();
+  /** When it acknowledged each message, by `SERVICE EVENT-ID`. */
+  readonly taken = new Map<string, number>();
   private connection: ChannelModel | undefined;
 
   constructor(private readonly brokerUrl: string) {}
@@ -18,7 +18,7 @@ export class StrayConsumer {
         const eventId: unknown = message?.properties.messageId;
         // Poison messages are in no log, so they stay unacknowledged and return to their queue.
         if (!message || typeof eventId !== 'string' || !this.connection) return;
-        this.taken.add(`${service} ${eventId}`);
+        this.taken.set(`${service} ${eventId}`, Date.now());
         channel.ack(message);
       });
   }
