@@ -23,7 +23,7 @@ import { AdvanceVoucher } from './application/advance-voucher.js';
 import { ApplyRulePerOrder } from './application/apply-rule-per-order.js';
 import { ApplyVoucherPolicy } from './application/apply-voucher-policy.js';
 import { FollowOrder } from './application/follow-order.js';
-import { IssueVoucher } from './application/issue-voucher.js';
+import { GrantVoucher } from './application/grant-voucher.js';
 import { ManageVouchers } from './application/manage-vouchers.js';
 import {
   KnownOrders,
@@ -73,7 +73,7 @@ export const voucherModule = defineService({
     use(RedeemVoucher, VoucherRepository, RedemptionRepository, VoucherQueries, Clock);
     use(ReleaseVoucher, VoucherRepository, RedemptionRepository, VoucherQueries, Clock);
     use(ReadVouchers, VoucherQueries, Warnings);
-    use(IssueVoucher, VoucherRepository, KnownOrders, VoucherCodes, Clock);
+    use(GrantVoucher, VoucherRepository, KnownOrders, VoucherCodes, Clock);
     use(ManageVouchers, VoucherRepository, ReadVouchers, VoucherCodes, IdGenerator, Clock, VoucherRule);
   },
 

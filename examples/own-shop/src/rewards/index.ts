@@ -1,7 +1,7 @@
 import { defineEvent } from '@ordermill/contracts';
 import { IdGenerator } from '@ordermill/kernel';
 import { defineTypeOrmService, extendService, type ServiceModule } from '@ordermill/service-kit';
-import { IssueVoucher } from '@ordermill/voucher-core';
+import { GrantVoucher } from '@ordermill/voucher-core';
 import type { MigrationInterface, QueryRunner } from 'typeorm';
 import { z } from 'zod';
 
@@ -45,11 +45,11 @@ export const withRewards = (vouchers: ServiceModule): ServiceModule =>
   extendService(vouchers, {
     catalog: { [rewardEarned.type]: rewardEarned },
     adapters: (get) => {
-      const issueVoucher = get(IssueVoucher);
+      const grantVoucher = get(GrantVoucher);
       return {
         handlers: {
           [rewardEarned.type]: ({ subject: id, data: { userId } }) =>
-            issueVoucher.execute({ id, userId, value: '10.00', currency: 'EUR', timeToLive: 90 * dayMs }),
+            grantVoucher.execute({ id, userId, value: '10.00', currency: 'EUR', timeToLive: 90 * dayMs }),
         },
       };
     },

@@ -69,7 +69,7 @@ export const voucherListQuery = listQuery.extend({
 });
 export const voucherPage = pageOf(voucherResponse);
 
-/** The inputs of the use cases `ReadVouchers` and `IssueVoucher`. */
+/** The inputs of the use cases `ReadVouchers` and `GrantVoucher`. */
 export const voucherCalls = {
   find: z.strictObject({ code: voucherCodeParam, userId: userId.optional() }),
   list: voucherListQuery.extend({ userId }),

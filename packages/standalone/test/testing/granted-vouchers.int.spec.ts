@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { grantedVoucherResponse, voucherPage } from '@ordermill/contracts';
 import { CancelOrder, orderModule, PlaceOrder, ReadOrders } from '@ordermill/order-core';
-import { IssueVoucher, type IssueVoucherInput, ReadVouchers, voucherModule } from '@ordermill/voucher-core';
+import { GrantVoucher, type GrantVoucherInput, IssueVoucher, ReadVouchers, voucherModule } from '@ordermill/voucher-core';
 import { expect } from 'chai';
 import { startTestShop, type TestShop } from '../../src/testing/index.js';
 
@@ -10,7 +10,7 @@ const admin = { user: 'staff', roles: ['admin'] };
 
 describe('A granted voucher', () => {
   let shop: TestShop;
-  let input: IssueVoucherInput;
+  let input: GrantVoucherInput;
 
   before(async () => {
     shop = await startTestShop({ env: { FULFILMENT: 'manual', PAYMENT_POLICY: 'always' } });
@@ -20,9 +20,13 @@ describe('A granted voucher', () => {
   });
   after(() => shop.stop());
 
-  const issue = (changes: Partial<IssueVoucherInput> = {}) =>
-    shop.get(voucherModule, IssueVoucher).execute({ ...input, ...changes });
-  const refusalOf = (changes: Partial<IssueVoucherInput>): Promise<string> => issue(changes).then(() => 'accepted', String);
+  const issue = (changes: Partial<GrantVoucherInput> = {}) =>
+    shop.get(voucherModule, GrantVoucher).execute({ ...input, ...changes });
+  it('can still be found under its earlier name', () => {
+    expect(shop.get(voucherModule, IssueVoucher)).to.equal(shop.get(voucherModule, GrantVoucher));
+  });
+
+  const refusalOf = (changes: Partial<GrantVoucherInput>): Promise<string> => issue(changes).then(() => 'accepted', String);
   const statusOf = async (code: string) => (await shop.get(voucherModule, ReadVouchers).find({ code })).status;
   const revoke = (code: string) => shop.fetch(`/api/vouchers/${code}/revoke`, { ...admin, method: 'POST' });
   const place = async (order: { readonly voucherCode?: string; readonly orderId?: string } = {}): Promise<string> => {
@@ -47,7 +51,7 @@ describe('A granted voucher', () => {
   });
 
   it('is refused with invalid values, and names the field', async () => {
-    const mistakes: readonly Partial<IssueVoucherInput>[] = [
+    const mistakes: readonly Partial<GrantVoucherInput>[] = [
       { id: 'reward-1' },
       { userId: ' ' },
       { userId: `erased-${randomUUID()}` },

@@ -5,7 +5,7 @@ import { parseTimeToLive } from '../domain/rule.js';
 import type { KnownOrders, VoucherRepository } from './ports/repositories.js';
 import { nextCode, type VoucherCodes } from './ports/voucher-codes.js';
 
-export interface IssueVoucherInput {
+export interface GrantVoucherInput {
   /** A UUID that makes the call safe to repeat, and becomes the subject of the voucher's events. It must not be the id of an order. */
   readonly id: string;
   readonly userId: string;
@@ -21,10 +21,10 @@ export interface IssueVoucherInput {
  * state. Rejects with a DomainError if `id` belongs to an order, or to a voucher with other values.
  *
  * @example
- * const issueVoucher = shop.get(voucherModule, IssueVoucher);
- * await issueVoucher.execute({ id: ticket.id, userId: 'ada', value: '10.00', currency: 'EUR', timeToLive: 90 * 86_400_000 });
+ * const grantVoucher = shop.get(voucherModule, GrantVoucher);
+ * await grantVoucher.execute({ id: ticket.id, userId: 'ada', value: '10.00', currency: 'EUR', timeToLive: 90 * 86_400_000 });
  */
-export class IssueVoucher {
+export class GrantVoucher {
   constructor(
     private readonly vouchers: VoucherRepository,
     private readonly orders: KnownOrders,
@@ -32,7 +32,7 @@ export class IssueVoucher {
     private readonly clock: Clock,
   ) {}
 
-  async execute(input: IssueVoucherInput): Promise<GrantedVoucher> {
+  async execute(input: GrantVoucherInput): Promise<GrantedVoucher> {
     const { id, userId, value, currency, timeToLive } = parseInput(voucherCalls.issue, input);
     const grant = {
       userId,
