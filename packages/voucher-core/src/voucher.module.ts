@@ -24,6 +24,7 @@ import { ApplyRulePerOrder } from './application/apply-rule-per-order.js';
 import { ApplyVoucherPolicy } from './application/apply-voucher-policy.js';
 import { FollowOrder } from './application/follow-order.js';
 import { GrantVoucher } from './application/grant-voucher.js';
+import { IssueEarnedVoucher } from './application/issue-earned-voucher.js';
 import { ManageVouchers } from './application/manage-vouchers.js';
 import {
   KnownOrders,
@@ -66,8 +67,9 @@ export const voucherModule = defineService({
     provide(VoucherUses, PostgresVoucherUses, Database);
 
     // Use cases
+    use(IssueEarnedVoucher, ApplyVoucherPolicy, VoucherRepository, VoucherCodes, Clock);
     use(FollowOrder, KnownOrders, ApplyVoucherPolicy, AdvanceVoucher, RedeemVoucher, ReleaseVoucher);
-    use(AdvanceVoucher, VoucherRepository, VoucherCodes, Clock);
+    use(AdvanceVoucher, VoucherRepository, Clock);
     use(ApplyVoucherPolicy, VoucherPolicy, ApplyRulePerOrder, AdvanceVoucher, TermsRepository);
     use(ApplyRulePerOrder, PolicyCaller, AdvanceVoucher, VoucherRepository, TermsRepository, Clock, VoucherRule);
     use(RedeemVoucher, VoucherRepository, RedemptionRepository, VoucherQueries, Clock);

@@ -22,10 +22,6 @@ describe('A granted voucher', () => {
 
   const issue = (changes: Partial<GrantVoucherInput> = {}) =>
     shop.get(voucherModule, GrantVoucher).execute({ ...input, ...changes });
-  it('can still be found under its earlier name', () => {
-    expect(shop.get(voucherModule, IssueVoucher)).to.equal(shop.get(voucherModule, GrantVoucher));
-  });
-
   const refusalOf = (changes: Partial<GrantVoucherInput>): Promise<string> => issue(changes).then(() => 'accepted', String);
   const statusOf = async (code: string) => (await shop.get(voucherModule, ReadVouchers).find({ code })).status;
   const revoke = (code: string) => shop.fetch(`/api/vouchers/${code}/revoke`, { ...admin, method: 'POST' });
@@ -38,6 +34,10 @@ describe('A granted voucher', () => {
     await shop.get(orderModule, CancelOrder).execute({ orderId });
     await shop.idle();
   };
+
+  it('can still be found under its earlier name', () => {
+    expect(shop.get(voucherModule, IssueVoucher)).to.equal(shop.get(voucherModule, GrantVoucher));
+  });
 
   it('is issued once, however often the call is repeated', async () => {
     const [first, second] = await Promise.all([issue(), issue()]);

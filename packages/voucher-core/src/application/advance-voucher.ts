@@ -4,23 +4,13 @@ import type { EarningOrder, VoucherRule } from '../domain/rule.js';
 import type { Reduction } from '../domain/terms.js';
 import type { VoucherState } from '../domain/voucher.js';
 import type { VoucherRepository } from './ports/repositories.js';
-import { nextCode, type VoucherCodes } from './ports/voucher-codes.js';
 
-/** The steps that follow the earning order, and the expiry. Grants and redemptions have use cases of their own. */
+/** What the later steps of the earning order, and time, do to its voucher. Issuing, granting and redeeming have use cases of their own. */
 export class AdvanceVoucher {
   constructor(
     private readonly vouchers: VoucherRepository,
-    private readonly codes: VoucherCodes,
     private readonly clock: Clock,
   ) {}
-
-  issue(orderId: string, order: EarningOrder, rule: VoucherRule): Promise<VoucherState> {
-    const at = this.now();
-    // The code is drawn inside the decision, because the repository decides again if a code is taken.
-    return this.vouchers.start(orderId, (voucher) =>
-      decide({ type: 'issue', order, rule, code: nextCode(this.codes), at }, voucher),
-    );
-  }
 
   /** Allows redemption once the order is delivered and can no longer be cancelled. */
   unlock(orderId: string, order: Omit<EarningOrder, 'discount'>, rule: VoucherRule): Promise<VoucherState> {

@@ -18,17 +18,14 @@ export class ApplyRulePerOrder {
     private readonly standardRule: VoucherRule,
   ) {}
 
-  async sent(orderId: string, order: EarningOrder): Promise<void> {
+  async ruleFor(orderId: string, order: EarningOrder): Promise<VoucherRule | undefined> {
     // A replayed event must not put a voucher from before the policy under a new rule.
-    if (!canStillBeIssued(await readVoucher(this.vouchers, orderId))) return;
+    if (!canStillBeIssued(await readVoucher(this.vouchers, orderId))) return undefined;
     const { rule, reductions } = await this.askPolicyOnce(orderId, order);
-    if (!rule) return;
+    if (!rule) return undefined;
+    // The reductions that waited for the rule come first, because they may withhold the voucher.
     for (const reduction of reductions) await this.advanceVoucher.reduce(orderId, reduction, rule);
-    await this.advanceVoucher.issue(orderId, order, rule);
-  }
-
-  async delivered(orderId: string): Promise<void> {
-    await this.advanceVoucher.unlockUnderAnyRule(orderId);
+    return rule;
   }
 
   async reduced(orderId: string, reduction: Reduction): Promise<void> {

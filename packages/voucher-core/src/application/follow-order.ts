@@ -6,7 +6,7 @@ import type { RedeemVoucher } from './redeem-voucher.js';
 import type { ReleaseVoucher } from './release-voucher.js';
 
 /**
- * What each step of an order means for its two vouchers. The voucher that the order earns is issued, unlocked or revoked. The voucher that
+ * What the other steps of an order mean for its two vouchers. The voucher that the order earns is unlocked or revoked. The voucher that
  * pays for the order is redeemed, and is released again if the order is undone.
  */
 export class FollowOrder {
@@ -23,12 +23,8 @@ export class FollowOrder {
     if (order.voucherCode !== null) await this.redeemVoucher.execute(orderId, order.voucherCode, order);
   }
 
-  sent(orderId: string, order: EventData<'order.sent'>): Promise<unknown> {
-    return this.applyPolicy.strategy.sent(orderId, order);
-  }
-
   delivered(orderId: string, order: EventData<'order.delivered'>): Promise<unknown> {
-    return this.applyPolicy.strategy.delivered(orderId, order);
+    return this.applyPolicy.delivered(orderId, order);
   }
 
   async cancelled(orderId: string, order: EventData<'order.cancelled'>): Promise<void> {
@@ -41,7 +37,7 @@ export class FollowOrder {
     order: EventData<'order.items-cancelled'>,
     reason: 'items_cancelled' | 'goods_returned',
   ): Promise<void> {
-    await this.applyPolicy.strategy.reduced(orderId, { kept: order.kept, currency: order.currency, reason });
+    await this.applyPolicy.reduced(orderId, { kept: order.kept, currency: order.currency, reason });
     if (order.noGoodsLeft) await this.releaseVoucher.execute(orderId, reason);
   }
 

@@ -11,6 +11,7 @@ import { PostgresTermsRepository, PostgresVoucherRepository } from '../../src/ad
 import { AdvanceVoucher } from '../../src/application/advance-voucher.js';
 import { ApplyRulePerOrder } from '../../src/application/apply-rule-per-order.js';
 import { ApplyVoucherPolicy } from '../../src/application/apply-voucher-policy.js';
+import { IssueEarnedVoucher } from '../../src/application/issue-earned-voucher.js';
 import { type VoucherCodes, voucherModule, type VoucherPolicy, type VoucherRule } from '../../src/index.js';
 
 const settings = { threshold: '100.00', value: '5.00', currency: 'EUR', timeToLive: 86_400_000 };
@@ -37,13 +38,14 @@ describe('VoucherPolicy', () => {
     const vouchers = new PostgresVoucherRepository(unitOfWork);
     const clock = new SystemClock();
     const terms = new PostgresTermsRepository(unitOfWork);
-    const advance = new AdvanceVoucher(vouchers, codes, clock);
+    const advance = new AdvanceVoucher(vouchers, clock);
     const perOrder = new ApplyRulePerOrder(new TimedPolicyCaller(policy, { ms }), advance, vouchers, terms, clock, settings);
-    const apply = new ApplyVoucherPolicy(policy, perOrder, advance, terms).strategy;
+    const apply = new ApplyVoucherPolicy(policy, perOrder, advance, terms);
+    const issue = new IssueEarnedVoucher(apply, vouchers, codes, clock);
     return (orderId: string, amount: number, step: Step): Promise<unknown> =>
       unitOfWork.run(() => {
         const order = { userId: 'ada', amount: String(amount), discount: '0', currency: 'EUR' };
-        if (step === 'sent') return apply.sent(orderId, order);
+        if (step === 'sent') return issue.execute(orderId, order);
         if (step === 'delivered') return apply.delivered(orderId, order);
         return apply.reduced(orderId, { kept: String(step), currency: 'EUR', reason: 'goods_returned' });
       });

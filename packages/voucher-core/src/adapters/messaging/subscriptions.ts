@@ -1,11 +1,13 @@
 import type { Resolve, Subscriptions } from '@ordermill/service-kit';
 import { FollowOrder } from '../../application/follow-order.js';
+import { IssueEarnedVoucher } from '../../application/issue-earned-voucher.js';
 
 export const voucherSubscriptions = (get: Resolve): Subscriptions<'voucher'> => {
+  const issueEarnedVoucher = get(IssueEarnedVoucher);
   const order = get(FollowOrder);
   return {
     'order.created': ({ subject, data }) => order.created(subject, data),
-    'order.sent': ({ subject, data }) => order.sent(subject, data),
+    'order.sent': ({ subject, data }) => issueEarnedVoucher.execute(subject, data),
     'order.delivered': ({ subject, data }) => order.delivered(subject, data),
     'order.cancelled': ({ subject, data }) => order.cancelled(subject, data),
     'order.items-cancelled': ({ subject, data }) => order.reduced(subject, data, 'items_cancelled'),

@@ -3,6 +3,7 @@ import { expect } from 'chai';
 import { PostgresVoucherRepository } from '../../../src/adapters/postgres/repositories.js';
 import { PostgresVoucherQueries } from '../../../src/adapters/postgres/voucher-queries.js';
 import { AdvanceVoucher } from '../../../src/application/advance-voucher.js';
+import { IssueEarnedVoucher } from '../../../src/application/issue-earned-voucher.js';
 import { ReadVouchers } from '../../../src/application/read-vouchers.js';
 import { voucherModule } from '../../../src/voucher.module.js';
 
@@ -22,26 +23,28 @@ describe('vouchers in PostgreSQL', () => {
   afterEach(() => server.database.close());
 
   const clock = { now: () => new Date('2026-01-02T00:00:00.000Z') };
-  const vouchersWith = (next: () => string) => new AdvanceVoucher(repository, { next }, clock);
+  const vouchersWith = (next: () => string) =>
+    new IssueEarnedVoucher({ ruleFor: () => Promise.resolve(rule) }, repository, { next }, clock);
 
   it('creates another code when the first one exists', async () => {
     const codes = ['AAAA-AAAA-AAAA', 'AAAA-AAAA-AAAA', 'BBBB-BBBB-BBBB'];
     const vouchers = vouchersWith(() => codes.shift() ?? '');
-    await vouchers.issue(first, order, rule);
-    expect(await vouchers.issue(second, order, rule)).to.include({ code: 'BBBB-BBBB-BBBB', orderId: second });
+    await vouchers.execute(first, order);
+    await vouchers.execute(second, order);
+    expect(await queries.findByCode('BBBB-BBBB-BBBB')).to.include({ orderId: second });
     expect(await queries.findByCode('AAAA-AAAA-AAAA')).to.include({ orderId: first, expiresAt: '2026-01-03T00:00:00.000Z' });
   });
 
   it('issues one voucher when the order is sent to two replicas at once', async () => {
     let drawn = 0;
     const vouchers = vouchersWith(() => `AAAA-AAAA-${String((drawn += 1)).padStart(4, 'A')}`);
-    await Promise.all([1, 2, 3, 4].map(() => vouchers.issue(first, order, rule)));
+    await Promise.all([1, 2, 3, 4].map(() => vouchers.execute(first, order)));
     expect((await queries.list('ada', { limit: 20 })).data).to.have.length(1);
   });
 
   it('are read for one customer, whatever the input says', async () => {
     const code = 'AAAA-AAAA-AAAA';
-    await vouchersWith(() => code).issue(first, order, rule);
+    await vouchersWith(() => code).execute(first, order);
     const read = new ReadVouchers(queries);
     expect(await read.forCustomer('ada').find({ code })).to.include({ orderId: first });
     expect((await read.forCustomer('ada').list()).data).to.have.length(1);
@@ -53,8 +56,8 @@ describe('vouchers in PostgreSQL', () => {
   });
 
   it('are read by the use case with the defaults and the validation of the routes', async () => {
-    await vouchersWith(() => 'AAAA-AAAA-AAAA').issue(first, order, rule);
-    await vouchersWith(() => 'BBBB-BBBB-BBBB').issue(second, order, rule);
+    await vouchersWith(() => 'AAAA-AAAA-AAAA').execute(first, order);
+    await vouchersWith(() => 'BBBB-BBBB-BBBB').execute(second, order);
     const warnings: string[] = [];
     const read = new ReadVouchers(queries, { warn: (message) => warnings.push(message) });
     expect(await read.find({ code: 'aaaa aaaaaaaa' })).to.include({ orderId: first });
@@ -74,8 +77,8 @@ describe('vouchers in PostgreSQL', () => {
 
   it('shows nothing of an order that was cancelled before it earned a voucher', async () => {
     const vouchers = vouchersWith(() => 'AAAA-AAAA-AAAA');
-    await vouchers.revoke(first, 'order_cancelled');
-    await vouchers.issue(first, order, rule);
+    await new AdvanceVoucher(repository, clock).revoke(first, 'order_cancelled');
+    await vouchers.execute(first, order);
     expect((await queries.list('ada', { limit: 20 })).data).to.deep.equal([]);
   });
 });
