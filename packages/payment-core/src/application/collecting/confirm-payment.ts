@@ -35,16 +35,22 @@ export class ConfirmPayment {
     // The page may be paid although its webhook has not come. That payment is committed even if this request is then refused.
     await inOwnTransaction(this.payments, orderId, () => this.payOnPage.follow(orderId));
 
-    const freeCredit = async (payment: PaymentState): Promise<void> => {
-      if (!payment) return;
-      const { userId, currency } = payment;
-      // What was taken off the invoice is no longer owed either.
-      const received = { refundId: reference, amount: formatMoney(leftOf({ ...payment, waived: null })), currency };
-      const at = this.clock.now().toISOString();
-      await this.credits.change(userId, (credit) => decideCredit({ type: 'free', orderId, ...received, at }, credit));
-    };
-    const receive = (payment: StoredPayment, at: string) =>
-      decide({ type: 'receive', reference, amount, late, again, actor: confirmedBy, at }, payment);
-    return commitWhenPayable(this.payments, this.clock, orderId, receive, { also: freeCredit });
+    const receipt = { reference, amount, late, again, actor: confirmedBy };
+    const receive = (payment: StoredPayment, at: string) => decide({ type: 'receive', ...receipt, at }, payment);
+    return commitWhenPayable(this.payments, this.clock, orderId, receive, {
+      also: (payment) => this.freeCredit(orderId, reference, payment),
+    });
+  }
+
+  /** Runs in the transaction that records the money. For an order that was not on credit, the decision changes nothing. */
+  private async freeCredit(orderId: string, reference: string, payment: PaymentState): Promise<void> {
+    if (!payment) return;
+    const { userId, currency } = payment;
+    // The waived part of the invoice is no longer owed either, so it is freed together with what was paid.
+    const amount = formatMoney(leftOf({ ...payment, waived: null }));
+    const at = this.clock.now().toISOString();
+    // Credit is freed as it is for a refund, so the reference takes the place of the refund's id.
+    const command = { type: 'free', orderId, refundId: reference, amount, currency, at } as const;
+    await this.credits.change(userId, (credit) => decideCredit(command, credit));
   }
 }

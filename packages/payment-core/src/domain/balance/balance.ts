@@ -3,18 +3,18 @@
 //
 //   claim    The order's request to refund a cancellation or a return.
 //   intent   One decision to refund an amount, which follows a claim, or comes from an admin or the provider's dashboard.
-//   due      All that should go back to the customer: the intents, lost disputes, and what was paid beyond the kept goods.
 //   owed     Only the amount of a case `won_after_loss`, as in `disputes/late-wins.ts`.
 import { type Money, parseMoney } from '@ordermill/kernel';
-import { owedPartOf, totalOwedOf } from '../disputes/stored-disputes.js';
-import { firstPaymentOf, inMinorUnits, lostAmountOf, netRepaymentOf, receivedOf, type StoredPayment, sumOf } from '../payment.js';
+import { totalOwedOf } from '../disputes/stored-disputes.js';
+import { inMinorUnits, lostAmountOf, receivedOf, type StoredPayment, sumOf } from '../payment.js';
 import { isPaid, type Refund } from '../refunds/refund.js';
 import { refundsOf, refundsOfOrder } from '../refunds/stored-refunds.js';
+import { correctionForRepayment } from './repaid-disputes.js';
 
 /** The money that paid an order, or the order's surpluses in one currency. */
 interface Account {
   readonly received: number;
-  /** What should go back to the customer. Negative if they have paid too little. */
+  /** What should go back to the customer: the sum of `dueLinesOf`. Negative if they have paid too little. */
   readonly due: number;
   /** What has gone back, through refunds and lost disputes. */
   readonly paidBack: number;
@@ -26,22 +26,40 @@ interface Account {
   readonly owed: number;
 }
 
-/**
- * What the shop holds beyond what it should hold. Negative if it holds too little. Unpaid refunds may or may not be paid, so each
- * direction counts only the difference that they cannot explain.
- */
-export const balanceOf = ({ received, due, paidBack, unpaid, unpaidRepeats, owed }: Account): number => {
-  const stillDue = Math.min(due, received) - paidBack;
+/** What the shop holds beyond what it should hold. Negative if it holds too little. */
+export const balanceOf = (account: Account): number => sumLines(balanceLinesOf(account));
 
-  // The shop holds too much if money is due that neither an unpaid refund nor another case accounts for.
-  const unaccounted = stillDue - unpaid - owed;
-  if (unaccounted > 0) return unaccounted;
+export const balanceLinesOf = ({ received, due, paidBack, unpaid, unpaidRepeats, owed }: Account) => {
+  const dueOfReceived = Math.min(due, received);
+  // Unpaid refunds may or may not be paid, so they explain any amount between these two. They cannot take more than the shop still holds.
+  const explainsAtLeast = Math.min(unpaid - unpaidRepeats, Math.max(0, received - paidBack));
+  const explainsAtMost = unpaid + owed;
+  return {
+    /** Plus what should go back to the customer, but no more than they have paid. */
+    due: dueOfReceived,
+    /** Minus what has gone back. */
+    paidBack: -paidBack,
+    /** Minus what is on its way back, or has a case of its own. */
+    underWay: -clamp(dueOfReceived - paidBack, explainsAtLeast, explainsAtMost),
+  };
+};
 
-  // It holds too little if more has left, or is about to leave, than is due. Unpaid refunds count here too, because they are in
-  // `due` and would otherwise hide an earlier overpayment. They cannot take more than the shop still holds.
-  const stillHeld = Math.max(0, received - paidBack);
-  const aboutToLeave = Math.min(unpaid - unpaidRepeats, stillHeld);
-  return Math.min(0, stillDue - aboutToLeave);
+/** Why money should go back to the customer of an order that is not cancelled. */
+export const dueLinesOf = (payment: StoredPayment) => {
+  const intents = sum((payment.intents ?? []).map(({ minor }) => minor));
+  const { removedWithoutRefund, waivedForThem } = judgeRemovedItems(payment);
+  return {
+    /** Plus every decision to refund. */
+    intents,
+    /** Plus the price of items that left the order before it was paid, and so got no refund. */
+    removedItems: removedWithoutRefund,
+    /** Minus what the customer did not have to pay because of those items. */
+    waived: -waivedForThem,
+    /** Plus what banks have taken in lost disputes. What they take beyond the payment is the case `paid_twice`. */
+    lostDisputes: lostAmountOf(payment),
+    /** Plus or minus what changes if the customer pays again after a lost dispute. */
+    repayment: correctionForRepayment(payment, intents + removedWithoutRefund - waivedForThem),
+  };
 };
 
 /** The balances of a payment that are not zero. There is one per currency, because a surplus can be in any currency. */
@@ -63,15 +81,12 @@ const hasMoney = ({ status, reference, receipt }: StoredPayment): boolean =>
   status !== 'voided' && (reference !== null || receipt !== null);
 
 export const orderAccountOf = (payment: StoredPayment): Account => {
-  const { intents = [], owedInClosedCases = 0 } = payment;
   const received = receivedOf(payment).minor;
-  const dueOtherwise = sum(intents.map(({ minor }) => minor)) + paidBeyondKeptGoods(payment);
-  const due = dueOtherwise + dueForDisputes(payment, dueOtherwise);
   return {
     received,
-    due: payment.isCancelled ? received : due,
+    due: payment.isCancelled ? received : sumLines(dueLinesOf(payment)),
     ...sumRefunds(payment, refundsOfOrder(payment)),
-    owed: totalOwedOf(payment) + owedInClosedCases,
+    owed: totalOwedOf(payment) + (payment.owedInClosedCases ?? 0),
   };
 };
 
@@ -86,49 +101,31 @@ const surplusAccountOf = (payment: StoredPayment, currency: string): Account => 
 };
 
 /**
- * What a bank takes beyond the payment is the case `paid_twice`. A customer who repays has paid twice, so that amount always counts as
- * due. The chargeback has already returned it, but if the dispute is won later, the shop must refund it.
- */
-const dueForDisputes = (payment: StoredPayment, dueOtherwise: number): number => {
-  const { repayment } = payment;
-  if (!repayment) return lostAmountOf(payment);
-  const netRepayment = netRepaymentOf(payment);
-  // What banks took beyond the payment is left out of `received`. A further dispute can add to it after the repayment.
-  const excess = inMinorUnits(payment, repayment.amount) - netRepayment;
-  const lost = lostAmountOf(payment) - Math.max(repayment.intentsInLoss, excess);
-  // Losses and the gateway's refunds share one charge. If they do not fit into it, a loss has paid the rest of those refunds.
-  const refundsByHand = payment.refunds.filter(({ ofRepayment }) => ofRepayment);
-  const dueAtGateway = dueOtherwise - sumOf(refundsByHand, payment.currency).minor;
-  const restOfCharge = firstPaymentOf(payment).minor - dueAtGateway;
-  // The part of the repayment that a late win has made owed is due beside the losses that remain.
-  const owedOfRepayment = owedPartOf(payment, repayment.amount);
-  return Math.max(Math.min(lost + owedOfRepayment, restOfCharge), netRepayment);
-};
-
-/**
  * Items that leave an unpaid order get no refund, so the customer should pay that much less. If an order of 100 keeps items for 60, and
- * claims ask for 15, then 75 should arrive. The result is 25 if a payment page still takes 100, and -70 if an admin records 5.
+ * claims ask for 15, then items for 25 were removed without a refund, and 25 should be waived.
  */
-const paidBeyondKeptGoods = (payment: StoredPayment): number => {
-  const { amount, waived, receipt, paymentMode, claims = [] } = payment;
+const judgeRemovedItems = (payment: StoredPayment): Record<'removedWithoutRefund' | 'waivedForThem', number> => {
+  const { amount, waived, currency, claims = [] } = payment;
   const withPrice = claims.filter(({ kept }) => kept !== undefined);
-  // If a claim has no price, an admin may have deducted its items from the amount, and that cannot be judged.
-  const maybeUnpaid = paymentMode === 'auto' ? claims : claims.filter(({ awaitsMoney }) => awaitsMoney);
-  const lacksPrice = receipt !== null && maybeUnpaid.some((claim) => claim.kept === undefined && Number(claim.amount) === 0);
-  if (withPrice.length === 0 || lacksPrice) return 0;
+  if (withPrice.length === 0 || mayHaveDeductedByHand(payment)) return { removedWithoutRefund: 0, waivedForThem: 0 };
 
   // Claims can arrive out of order, but the price only falls, so the lowest is the newest.
   const keptPrice = Math.min(...withPrice.map(({ kept }) => inMinorUnits(payment, kept)));
-  const removedValue = inMinorUnits(payment, amount) - keptPrice;
-  // What claims have asked for is among the intents already. Claims after the last known price are not part of `removedValue`.
-  const lastWithPrice = claims.findLastIndex(({ kept }) => kept !== undefined);
-  const claimed = sumOf(claims.slice(0, lastWithPrice + 1), payment.currency).minor;
+  const removed = inMinorUnits(payment, amount) - keptPrice;
+  // What claims have asked for is among the intents already. Claims after the last known price are not part of `removed`.
+  const claimsOfRemoved = claims.slice(0, claims.findLastIndex(({ kept }) => kept !== undefined) + 1);
   // What is waived first replaces the refunds of claims that waited for money.
-  const waiting = sumOf(
-    claims.filter(({ awaitsMoney }) => awaitsMoney),
-    payment.currency,
-  ).minor;
-  return Math.max(0, removedValue - claimed) - Math.max(0, inMinorUnits(payment, waived) - waiting);
+  const waitingClaims = claims.filter(({ awaitsMoney }) => awaitsMoney);
+  return {
+    removedWithoutRefund: Math.max(0, removed - sumOf(claimsOfRemoved, currency).minor),
+    waivedForThem: Math.max(0, inMinorUnits(payment, waived) - sumOf(waitingClaims, currency).minor),
+  };
+};
+
+/** If a claim has no price, the admin who recorded the money may have deducted its items from the amount, and that cannot be judged. */
+const mayHaveDeductedByHand = ({ receipt, paymentMode, claims = [] }: StoredPayment): boolean => {
+  const maybeUnpaid = paymentMode === 'auto' ? claims : claims.filter(({ awaitsMoney }) => awaitsMoney);
+  return receipt !== null && maybeUnpaid.some(({ kept, amount }) => kept === undefined && Number(amount) === 0);
 };
 
 const sumRefunds = ({ intents = [] }: StoredPayment, refunds: readonly Refund[]) => {
@@ -139,5 +136,9 @@ const sumRefunds = ({ intents = [] }: StoredPayment, refunds: readonly Refund[])
 
 const total = (refunds: readonly Refund[]): number =>
   sum(refunds.map(({ amount, charge }) => parseMoney(amount, charge.currency).minor));
+
+const sumLines = (lines: Readonly<Record<string, number>>): number => sum(Object.values(lines));
+
+const clamp = (value: number, lowest: number, highest: number): number => Math.min(Math.max(value, lowest), highest);
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a + b, 0);

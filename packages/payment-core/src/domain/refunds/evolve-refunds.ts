@@ -31,17 +31,22 @@ export const openRefund = (payment: StoredPayment, event: PaymentEventOf<'paymen
   const kind = kindOf(event.data);
   let opened = storeNew(payment, event);
   if (kind === 'order-cancelled') opened = { ...opened, owesAll: true, isCancelled: true };
+  // A refund for items pays for those items, and a surplus is not the order's money. Any other refund first pays what a late win has made owed.
   if (event.data.surplus) return opened;
-  // A refund for items pays for those items, and not for what was owed before.
   const paid = kind === 'items' ? 0 : inMinorUnits(payment, event.data.amount);
   const reduced = reduceOwed(opened, paid);
   const paidOfOwed = totalOwedOf(opened) - totalOwedOf(reduced);
   // If a further loss pays what was owed, winning that dispute makes it owed again.
   if (kind === 'dispute-loss') return coverByLoss(reduced, paidOfOwed);
-  if (!hasFurtherLoss(payment)) return reduced;
-  // The balance may still show that amount as due. Once an admin has refunded it, the loss no longer covers it.
-  const paidOfCovered = Math.min(paid - paidOfOwed, coveredOf(payment), balanceOf(orderAccountOf(payment)));
-  return paidOfCovered > 0 ? withCovered(reduced, coveredOf(payment) - paidOfCovered) : reduced;
+  if (hasFurtherLoss(payment)) return uncoverRefunded(payment, reduced, paid - paidOfOwed);
+  return reduced;
+};
+
+/** The balance may still show as due an amount that a further loss covers. Once an admin has refunded that amount, the loss no longer covers it. */
+const uncoverRefunded = (before: StoredPayment, after: StoredPayment, refunded: number): StoredPayment => {
+  const covered = coveredOf(before);
+  const refundedOfCovered = Math.min(refunded, covered, balanceOf(orderAccountOf(before)));
+  return refundedOfCovered > 0 ? withCovered(after, covered - refundedOfCovered) : after;
 };
 
 /** The money stays set aside for the customer. */

@@ -1,4 +1,5 @@
 import { expect } from 'chai';
+import { balanceLinesOf, dueLinesOf, orderAccountOf } from '../../../src/domain/balance/balance.js';
 import { acceptImbalance, imbalanceOf } from '../../../src/domain/balance/unbalanced-case.js';
 import { recordCapture } from '../../../src/domain/collecting/attempts.js';
 import { closeCase, endUnreportedDispute } from '../../../src/domain/disputes/cases.js';
@@ -70,6 +71,54 @@ const caseOf = (payment: StoredPayment): number => {
   const { amount = 0, direction } = imbalanceOf(payment) ?? {};
   return direction === 'holds_too_little' ? -Number(amount) : Number(amount);
 };
+
+describe('The lines of the balance, for an order of 100', () => {
+  const invoice = (...steps: readonly Step[]): StoredPayment => take(confirmed('credit-limit'), ...steps);
+  const returnHalf = items(2, '0', { kept: '50' });
+  const paid = (...amounts: readonly string[]): Step => lists(...amounts.map((amount, index) => answer(`re_${index}`, amount)));
+
+  // Each row has the lines that are not zero. `due` is the sum of those before it, and the balance is the sum of the last three.
+  const histories: readonly (readonly [what: string, payment: () => StoredPayment, lines: object, balance: number])[] = [
+    ['a refund of 30 is under way', () => play(adminRefund('30')), { intents: 30, due: 30, underWay: -30 }, 0],
+    ['that refund is paid', () => play(adminRefund('30'), paid('30')), { intents: 30, due: 30, paidBack: -30 }, 0],
+    ['the provider pays only 20 of it', () => play(items(1, '30'), paid('20')), { intents: 30, due: 30, paidBack: -20 }, 10],
+    ['the provider pays it twice', () => play(adminRefund('30'), paid('30', '30')), { intents: 30, due: 30, paidBack: -60 }, -30],
+    ['items ask for 70 twice', () => play(items(1, '70'), items(2, '70')), { intents: 140, due: 100, underWay: -100 }, 0],
+    ['a dispute over 60 is lost', () => play(dispute('lost', '60')), { lostDisputes: 60, due: 60, paidBack: -60 }, 0],
+    [
+      'half of an unpaid invoice is returned, and 50 arrive',
+      () => invoice(returnHalf, receive('50')),
+      { removedItems: 50, waived: -50 },
+      0,
+    ],
+    ['all 100 arrive although half is returned', () => invoice(returnHalf, receive()), { removedItems: 50, due: 50 }, 50],
+    [
+      'only 5 arrive for the kept half',
+      () => invoice(returnHalf, receive('5')),
+      { removedItems: 50, waived: -95, due: -45 },
+      -45,
+    ],
+    [
+      'the customer pays again after a lost dispute',
+      () => play(dispute('lost'), receive()),
+      { lostDisputes: 100, due: 100, paidBack: -100 },
+      0,
+    ],
+    [
+      'that dispute is then won, which opens a case of its own',
+      () => play(dispute('lost'), receive(), dispute('won')),
+      { repayment: 100, due: 100, underWay: -100 },
+      0,
+    ],
+  ];
+  for (const [what, arrange, lines, balance] of histories)
+    it(`add up to ${balance} if ${what}`, () => {
+      const payment = arrange();
+      const all = Object.entries({ ...dueLinesOf(payment), ...balanceLinesOf(orderAccountOf(payment)) });
+      expect(Object.fromEntries(all.filter(([, minor]) => minor !== 0))).to.deep.equal(lines);
+      expect(caseOf(payment)).to.equal(balance);
+    });
+});
 
 describe('The balance of a payment', () => {
   const first = answer('re_1', '30');

@@ -1,0 +1,28 @@
+// The one line of the balance that only rare histories need: the shop has lost a dispute, and the customer has then paid again.
+// The dispute may be won afterwards, or be followed by a second one. Numbers are in minor units.
+import { owedPartOf } from '../disputes/stored-disputes.js';
+import { firstPaymentOf, inMinorUnits, lostAmountOf, netRepaymentOf, type StoredPayment, sumOf } from '../payment.js';
+
+/** How a repayment changes what is due because of lost disputes. `dueWithoutDisputes` is the sum of the lines for intents and removed items. */
+export const correctionForRepayment = (payment: StoredPayment, dueWithoutDisputes: number): number => {
+  const { repayment } = payment;
+  if (!repayment) return 0;
+  const lost = lostAmountOf(payment);
+
+  // The customer has paid this much twice, so it is always due. The chargeback has returned it, but after a late win the shop must refund it.
+  const paidTwice = netRepaymentOf(payment);
+
+  // Two parts of the losses must not count: intents that a loss has paid, which have their own line, and what banks took beyond the payment, which
+  // is left out of `received`. The two overlap, so only the larger one is taken off.
+  const takenBeyondPayment = inMinorUnits(payment, repayment.amount) - paidTwice;
+  const countedLosses = lost - Math.max(repayment.intentsInLoss, takenBeyondPayment);
+  const owedAfterWin = owedPartOf(payment, repayment.amount);
+
+  // Losses and the gateway's refunds share one charge. If they do not fit into it, a loss has paid the rest of those refunds.
+  const refundsByHand = payment.refunds.filter(({ ofRepayment }) => ofRepayment);
+  const dueAtGateway = dueWithoutDisputes - sumOf(refundsByHand, payment.currency).minor;
+  const restOfCharge = firstPaymentOf(payment).minor - dueAtGateway;
+
+  const dueForDisputes = Math.max(paidTwice, Math.min(countedLosses + owedAfterWin, restOfCharge));
+  return dueForDisputes - lost;
+};
