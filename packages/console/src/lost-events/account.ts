@@ -46,12 +46,12 @@ export interface Entry {
   readonly time: number;
   /** A `dead letter` is on RabbitMQ. A `suspect` was found nowhere, but not yet often enough to be `lost`. */
   readonly state: 'in flight' | 'stored' | 'dead letter' | 'suspect' | 'lost' | 'resent';
-  /** How many conclusive checks have found it in this state, up to `checksUntilLost`. For a suspect, they count once it has left the queue. */
+  /** How many conclusive checks have found it in this state, up to `maxChecks`. For a suspect, they count once it has left the queue. */
   readonly checks: number;
   /** When it was first missed, or last seen. */
   readonly since?: number;
-  /** Whether it is certain that no instance has ever given the event back to the broker. See watch.ts. */
-  readonly isWatched?: boolean;
+  /** Whether the event may have come to the queue again after its first delivery, as a retry or a resent event does. See watch.ts. */
+  readonly returned?: 'never' | 'unknown' | 'yes';
 }
 
 export interface Witnesses {
@@ -78,6 +78,8 @@ export const emptyAccount: Account = {
  */
 export const checksUntilLost = 6;
 
+export const maxChecks = 2 * checksUntilLost;
+
 /** The comparison waits while an account has this many entries, which limits its memory and the work of a check. */
 export const maxEntries = 50_000;
 
@@ -93,11 +95,11 @@ export interface Sighting {
 }
 
 export const afterSighting = (entry: Entry, { place, hasLeftQueue, isConclusive, isReplaying }: Sighting): Entry => {
-  if (place === 'returned') return withState(entry, 'suspect');
+  if (place === 'returned') return { ...withState(entry, 'suspect'), returned: 'yes' };
   const state = place === 'nowhere' ? stateWhenNotFound(entry, isReplaying) : place;
-  if (state !== entry.state) return { ...withState(entry, state), isWatched: entry.isWatched === true && state !== 'stored' };
+  if (state !== entry.state) return withState(entry, state);
   if (state === 'suspect' && !hasLeftQueue) return { ...entry, checks: 0 };
-  return isConclusive ? { ...entry, checks: Math.min(entry.checks + 1, checksUntilLost) } : entry;
+  return isConclusive ? { ...entry, checks: Math.min(entry.checks + 1, maxChecks) } : entry;
 };
 
 const stateWhenNotFound = ({ state }: Entry, isReplaying: boolean): Entry['state'] => {
@@ -110,13 +112,10 @@ export const afterReadingLetters = (entry: Entry, isLetter: boolean): Entry => {
   return entry.state === 'dead letter' ? withState(entry, 'suspect') : entry;
 };
 
-const withState = (entry: Entry, state: Entry['state']): Entry => ({
-  ...entry,
-  state,
-  checks: 0,
-  since: Date.now(),
-  isWatched: false,
-});
+const withState = (entry: Entry, state: Entry['state']): Entry => {
+  const changed = { ...entry, state, checks: 0, since: Date.now() };
+  return state === 'suspect' || state === 'in flight' ? changed : { ...changed, returned: 'yes' };
+};
 
 /** Gives some entries of an account another state. */
 export const markEntries = (account: Account, chosen: readonly Entry[], state: Entry['state']): Account => {

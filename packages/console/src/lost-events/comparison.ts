@@ -13,7 +13,7 @@ import {
   type Sighting,
 } from './account.js';
 import { findBeginning, isExpected, isRemembered, type Publisher, type Subscription } from './subscription.js';
-import { addSample, countRetries, findNewLosses } from './verdict.js';
+import { addSample, countRetries, findNewLosses, findUndecided } from './verdict.js';
 import { continueWatch, isWatchedFromStart, type Lists, readLists } from './watch.js';
 import { findLastDelivery, keepUnhandled, readTraffic, searchTables, type Traffic } from './whereabouts.js';
 
@@ -78,8 +78,10 @@ export class Comparison {
     const unseen = [...account.unseen, countRetries(traffic) + unlisted].slice(-checksUntilLost);
     account = { ...account, judgedAt: at, unseen };
     // Each read counts as a delivery of every dead letter, so the queue is read only before an alarm, or if letters may have left it.
-    if (this.findLosses(account).length > 0 || haveLettersChanged(account, traffic))
-      account = await this.lookInDeadLetters(account, traffic);
+    const isAlarmNear =
+      this.findLosses(account).length > 0 ||
+      (findUndecided(account).length > 0 && traffic.deadLetters !== account.letters.length);
+    if (isAlarmNear || haveLettersChanged(account, traffic)) account = await this.lookInDeadLetters(account, traffic);
     return markEntries(account, this.findLosses(account), 'lost');
   }
 
@@ -112,8 +114,8 @@ export class Comparison {
 
     const tables = await searchTables(subscription, publisher, unhandled);
     const isReplaying = lost.size > 0 && (await isSendingAgain(publisher, subscription));
-    // Only a watched event shows how far the consumer has come, because any other may be an old retry.
-    const head = handled.find(({ position }) => own.get(position)?.isWatched);
+    // A retry does not show how far the consumer has come.
+    const head = handled.find(({ position }) => own.get(position)?.returned !== 'yes');
     const overtaken = head && findOvertaken(expected, head);
     let storedCount = 0;
     for (const event of unhandled) {
@@ -161,7 +163,7 @@ export class Comparison {
     cursor ??= await findCheckpointBefore(database, findBeginning(publisher, subscription));
     // Events that follow one that still waits have not been delivered either, however late they are found.
     const newest = account.entries.findLast((entry) => entry.publisher === service);
-    const isBehindBacklog = newest?.isWatched === true && newest.checks === 0;
+    const isBehindBacklog = newest?.returned === 'never' && newest.checks === 0;
 
     const deadline = performance.now() + maxReadMs;
     while (entries.size < maxEntries && performance.now() < deadline) {
@@ -171,8 +173,10 @@ export class Comparison {
       account = await this.noteDeliveries(account, publisher, without(expected, unhandled));
       for (const event of unhandled) {
         const { position, id, time } = event;
-        const isWatched = (isBehindBacklog || isWatchedFromStart(event, publisher, account, lists)) && !lists.returned.has(id);
-        const entry: Entry = { publisher: service, position, time, state: 'suspect', checks: 0, since: Date.now(), isWatched };
+        let returned: Entry['returned'] = 'unknown';
+        if (lists.returned.has(id)) returned = 'yes';
+        else if (isBehindBacklog || isWatchedFromStart(event, publisher, account, lists)) returned = 'never';
+        const entry: Entry = { publisher: service, position, time, state: 'suspect', checks: 0, since: Date.now(), returned };
         entries.set(keyOf(entry), entry);
       }
       cursor = page.reached;

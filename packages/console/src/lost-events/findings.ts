@@ -9,6 +9,7 @@ import { type Account, checksUntilLost, type Entry, isLost, maxEntries } from '.
 import type { AccountStore } from './account-store.js';
 import type { Accounts } from './accounts.js';
 import { listMissing } from './log-witnesses.js';
+import { findUndecided } from './verdict.js';
 
 /** What is wrong between one consumer and one publisher. */
 export interface Finding {
@@ -97,6 +98,8 @@ export const readAccountProblems = async (accounts: Accounts, database: ServiceD
     const losses = findings.filter(({ lost }) => lost.length > 0);
     if (losses.length > 0) problems.push(await describeLoss(store, account, losses));
     problems.push(...findings.filter(({ unlogged }) => unlogged.length > 0).map(describeLogBehind));
+    const undecided = findUndecided(account).length;
+    if (undecided > 0) problems.push(describeUnchecked(store.consumer, explainUndecided(undecided)));
     if (isFull(account))
       problems.push(
         describeUnchecked(store.consumer, `${counted(maxEntries, 'earlier event')} are lost, waiting or dead letters`),
@@ -166,6 +169,9 @@ const describeLogBehind = ({ store, publisher, unlogged }: Finding): SystemProbl
     `Its database is new or went back in time, because it lacks the event ${unlogged.at(-1)} that ${store.consumer} has handled. ` +
     'Check its DATABASE_URL, or restore a newer backup.',
 });
+
+const explainUndecided = (count: number): string =>
+  `it skipped ${counted(count, 'event')} around a restart, and only the end of its backlog will show whether they were requeued or lost`;
 
 const describeUnchecked = (service: string, reason: string): SystemProblem => ({
   service,

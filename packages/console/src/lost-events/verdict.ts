@@ -1,6 +1,6 @@
 // When a missing event counts as lost. RabbitMQ can only count the messages in its queues, so there are two rules: a quick one for events that no
 // instance has retried, and a slow one that counts the retries.
-import { type Account, checksUntilLost, type Entry, type Sample } from './account.js';
+import { type Account, checksUntilLost, type Entry, maxChecks, type Sample } from './account.js';
 
 /** After a restart, RabbitMQ can hold due retries out of sight for 180 seconds, which are nine checks. */
 export const checksOfPatience = 10;
@@ -13,9 +13,9 @@ export const findNewLosses = (account: Account, intervalMs: number): readonly En
   return [...new Set([...findNeverRetried(suspects, account), ...findSurplus(suspects, account, intervalMs)])];
 };
 
-/** A watched event is in no retry queue. So once it has left the consumer's queue, only an instance or the dead-letter queue can have it. */
+/** An event that was never returned is in no retry queue. So once it has left the consumer's queue, only an instance or the dead-letter queue can have it. */
 const findNeverRetried = (suspects: readonly Entry[], { samples = [], letters }: Account): readonly Entry[] => {
-  const overdue = suspects.filter(({ isWatched, checks }) => isWatched && checks >= checksUntilLost);
+  const overdue = suspects.filter(({ returned, checks }) => returned === 'never' && checks >= checksUntilLost);
   return overdue.length > highest(samples, ({ unlisted }) => unlisted) + letters.unread ? overdue : [];
 };
 
@@ -38,6 +38,18 @@ const findSurplus = (suspects: readonly Entry[], account: Account, intervalMs: n
     const explained = highest(window, (sample) => countRetries(sample, delay) + sample.unlisted) + letters.unread;
     return overdue.length > explained ? overdue : [];
   });
+};
+
+/**
+ * The events that a backlog leaves undecided. They have left the queue and are in no retry queue, but an instance may have returned them to the end
+ * of the backlog unnoticed, for example as it stopped. `findSurplus` decides once the consumer has come that far.
+ */
+export const findUndecided = ({ entries, samples = [], letters }: Account): readonly Entry[] => {
+  const overdue = entries.filter(
+    ({ state, returned, checks }) => state === 'suspect' && returned === 'unknown' && checks >= maxChecks,
+  );
+  const explained = highest(samples.slice(-maxChecks), (sample) => countRetries(sample) + sample.unlisted) + letters.unread;
+  return overdue.length > explained ? overdue : [];
 };
 
 /**

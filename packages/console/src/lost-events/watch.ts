@@ -1,7 +1,7 @@
 // Each instance lists the messages that it has given back to RabbitMQ within the last minute. If the checks have read these lists without a gap since
-// an event was published, and none of them named the event, then it is in no retry queue. Such an event is called watched.
+// an event was published, and none of them named the event, then it is in no retry queue.
 import { type EventKey, readInFlight } from '@ordermill/eventing/internal';
-import type { Account } from './account.js';
+import type { Account, Entry } from './account.js';
 import type { Publisher, Subscription } from './subscription.js';
 
 /** A list covers 60 seconds, and can be 15 seconds old when it is read. */
@@ -35,18 +35,20 @@ export const readLists = async ({ database, consumer, transport, startedAt }: Su
 };
 
 /**
- * Ends the watch of all entries if a returned message may have been missed since the last check, and of those that this check cannot compare with
- * the lists, because their publisher does not answer.
+ * Notes which events may have been returned unnoticed: all of them after a gap in the lists, and those whose publisher does not answer, because
+ * this check cannot compare them with the lists.
  */
 export const continueWatch = (account: Account, { readAt, identity }: Lists, publishers: readonly Publisher[]): Account => {
   const hasGap = account.entries.length > 0 && readAt - (account.watchedAt ?? 0) > maxGapMs;
   const isDisturbed = hasGap || identity === undefined || identity !== account.lists;
   const readable = new Set(publishers.map(({ database }) => database.service));
-  const entries = account.entries.map((entry) => ({
-    ...entry,
-    since: entry.since ?? readAt,
-    isWatched: entry.isWatched === true && !isDisturbed && readable.has(entry.publisher),
-  }));
+  const entries = account.entries.map((entry): Entry => {
+    const { since = readAt, returned = 'unknown', state, checks } = entry;
+    // An instance cannot return an event that had left the queue, and that no instance held, two checks ago.
+    const wasGone = state === 'suspect' && checks >= 2;
+    const isUncertain = returned === 'never' && !wasGone && (isDisturbed || !readable.has(entry.publisher));
+    return { ...entry, since, returned: isUncertain ? 'unknown' : returned };
+  });
   return isDisturbed ? { ...account, entries, lists: identity ?? '', disturbedAt: readAt } : { ...account, entries };
 };
 

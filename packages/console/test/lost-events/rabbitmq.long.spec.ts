@@ -349,6 +349,20 @@ describe('The account of events on RabbitMQ', () => {
     expect((await system.ops.list<LostEvent>('/lost-events')).map(({ eventId }) => eventId)).to.deep.equal(['lost']);
   });
 
+  it('says that it cannot decide while a long backlog may hold an event that a deploy has requeued', async () => {
+    await (await system.consume()).stop();
+    await system.lose('lost');
+    const gate = await consumeOneByOne();
+    await system.publish(numbered('waiting', 5));
+    await system.openAccounts().check();
+    await gate.pass(1);
+    expect(await system.findLost()).to.deep.equal([]);
+    const problems = await system.ops.list<SystemProblem>('/problems');
+    expect(problems.find(({ code }) => code === 'events_unchecked')?.message).to.include('skipped 1 event');
+    await gate.open(5);
+    expect(await system.findLost()).to.deep.equal(['lost']);
+  });
+
   it('finds a loss while the retry queues hold more events than are missing for long', async () => {
     const gate = await consumeOneByOne(withRetry, numbered('failing', 3));
     await gate.open(0);

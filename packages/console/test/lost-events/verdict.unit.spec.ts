@@ -14,19 +14,19 @@ describe('An event that was found nowhere', () => {
     /** How long a message waits in the consumer's queue. */
     readonly lag?: number;
     readonly disturbedAt?: number;
-    readonly isWatched?: boolean;
+    readonly returned?: 'never' | 'unknown';
     /** How often a check is conclusive. */
     readonly spacing?: number;
   }
 
   /** When the event is called lost, if that happens within three hours. */
-  const findVerdictTime = ({ retries = () => ({}), lag = 0, disturbedAt = 0, isWatched = false, spacing = 20 }: History) => {
+  const findVerdictTime = ({ retries = () => ({}), lag = 0, disturbedAt = 0, returned = 'unknown', spacing = 20 }: History) => {
     let account: Account = { ...emptyAccount, disturbedAt: disturbedAt * 1_000 };
     for (let checks = 1; checks * spacing < 3 * hour; checks += 1) {
       const now = checks * spacing;
       const deliveredUntil = (now - lag) * 1_000;
       const queues = Object.entries(retries(now)).map(([delay, count]) => ({ delay: Number(delay) * 1_000, count }));
-      account = { ...account, deliveredUntil, entries: [{ ...suspect, isWatched, checks: Math.min(checks, checksUntilLost) }] };
+      account = { ...account, deliveredUntil, entries: [{ ...suspect, returned, checks: Math.min(checks, checksUntilLost) }] };
       account = addSample(account, { at: now * 1_000, deliveredUntil, waiting: lag, retries: queues, unlisted: 0 }, intervalMs);
       expect(account.samples).to.have.length.at.most(100);
       if (findNewLosses(account, intervalMs).length > 0) return now;
@@ -39,7 +39,7 @@ describe('An event that was found nowhere', () => {
     'the queue is always a few seconds behind': { lag: 5 },
     'other events keep failing once, and succeed a minute later': { retries: () => ({ [minute]: 60 }) },
     'no instance has retried it, whatever the backlog and the other retries': {
-      isWatched: true,
+      returned: 'never',
       lag: hour,
       retries: (now) => ({ [hour]: now }),
     },
@@ -77,7 +77,7 @@ describe('An event that was found nowhere', () => {
     });
 
   it('is not lost while a dead letter that the console could not read can explain it', () => {
-    const entries = [{ ...suspect, isWatched: true, checks: checksUntilLost }];
+    const entries: Entry[] = [{ ...suspect, returned: 'never', checks: checksUntilLost }];
     expect(findNewLosses({ ...emptyAccount, entries, letters: { length: 1, unread: 1 } }, intervalMs)).to.deep.equal([]);
   });
 });
