@@ -68,6 +68,15 @@ describe('The commands beside a production shop without DATABASE_URL', () => {
     expect(output.match(/(?<=^shop_)\S+/gm)).to.have.members(['event-store', 'gift-cards', 'order', 'payment', 'voucher']);
   });
 
+  it("check the types of a replay against the handlers in the consumer's own database", async () => {
+    const replay = (type: string) =>
+      run(`eventing republish --service order --to voucher --type ${type} --since ${new Date().toISOString()}`);
+    const { code, output } = await replay('order.held');
+    expect(output).to.include('voucher has no handler for "order.held"');
+    expect(code).to.equal(1);
+    expect(await replay('order.sent')).to.include({ code: 0 });
+  });
+
   it('send events again with the command that status prints', async () => {
     await sql(
       'shop_order',

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { types } from 'node:util';
+import { parseArgs, types } from 'node:util';
 import { CommandFailure, type ConnectionOptions, type Terminal } from '@ordermill/console/cli';
 import type { Command } from 'commander';
 import type * as ShopDatabases from '../shop-databases.js';
@@ -34,12 +34,14 @@ export const addEventingCommands = (program: Command, terminal: Terminal): void 
     .option('--service <name>', 'only this service')
     .allowUnknownOption()
     .action((words: readonly string[], { service }: { readonly service?: string }) =>
-      withShopDatabases(program, terminal, async ({ findDatabases }) => {
+      withShopDatabases(program, terminal, async ({ checkReplayTypes, findDatabases }) => {
         if (words[0] === 'sql') {
           if (!(await runLibrary(words, terminal))) throw new CommandFailure('The command sql failed.');
           return;
         }
         const databases = await findDatabases(terminal.env, service ?? inferService(words));
+        const replay = parseReplay(words);
+        if (replay) await checkReplayTypes(terminal.env, replay.to, replay.types);
         await runOnEach(databases, service === undefined ? words : [...words, `--service=${service}`], terminal);
       }),
     );
@@ -69,6 +71,14 @@ const inferService = (words: readonly string[]): string | undefined => {
   if (words.some((word) => /^(?:discard|erase|remove|stop)$/i.test(word.trim())))
     throw new CommandFailure('This command changes the data of one service. Name its service with --service.');
   return undefined;
+};
+
+/** The target of `republish --to`, or undefined for another command. The library reports options that are malformed. */
+const parseReplay = (words: readonly string[]): { readonly to: string; readonly types: readonly string[] } | undefined => {
+  const options = { to: { type: 'string' }, type: { type: 'string', multiple: true } } as const;
+  const { to, type = [] } = parseArgs({ args: [...words], options, strict: false }).values;
+  if (words[0] !== 'republish' || typeof to !== 'string') return undefined;
+  return { to, types: type.filter((each) => typeof each === 'string') };
 };
 
 /** Continues after a failure, because each service may have a role that can open only its own database. */

@@ -18,7 +18,11 @@ export const rangeOf = ({ service, types, subject, from = 0, to }: ReplayBody, h
     );
   }
   types?.forEach((type, index) => {
-    if (!handled.includes(type)) throw invalidField(`types.${index}`, `must be a type that the service ${service} handles`);
+    if (handled.includes(type)) return;
+    throw invalidField(
+      `types.${index}`,
+      `must be a type that the service ${service} handles. For a handler that you added, use "ordermill republish --to ${service}"`,
+    );
   });
   if (to !== undefined && to < from) throw invalidField('to', 'must not be before "from"');
   return { service, types: types ?? handled, subject, from, to: Math.min(to ?? head, head) };

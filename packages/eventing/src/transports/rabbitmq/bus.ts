@@ -130,9 +130,8 @@ export class RabbitMqEventBus extends EventBus {
     return { waiting: messageCount, consumers: consumerCount };
   }
 
-  /** AMQP cannot list bindings, so only the patterns of the topology are known. */
+  /** The patterns are unknown, because AMQP cannot list bindings, and a consumer can have more than the topology lists for it. */
   override async findQueue(service: string): Promise<ConsumerQueue | undefined> {
-    const { services } = this.options.topology;
     const { queue } = this.declaration.namesOf(service);
     const send: ConsumerQueue['send'] = ({ body, envelope }, subject) =>
       this.publisher.publish({
@@ -144,8 +143,7 @@ export class RabbitMqEventBus extends EventBus {
         subject: `${queue}\0${subject}`,
       });
     try {
-      const patterns = Object.hasOwn(services, service) ? services[service] : undefined;
-      return { waiting: await this.waiting(service), patterns, send };
+      return { waiting: await this.waiting(service), patterns: undefined, send };
     } catch (error) {
       if (hasReplyCode(error, replyCodes.notFound)) return undefined;
       throw error;

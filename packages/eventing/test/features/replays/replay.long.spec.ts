@@ -182,6 +182,16 @@ describe('replay', () => {
     expect(await errorOf(behind.replay({ ...request, to: 'far.index' }))).to.include('there is no consumer "far.index"');
   });
 
+  it('reaches a handler that the publisher does not list for a consumer with its own database', async function () {
+    const services = await create(this, 'on RabbitMQ');
+    const elsewhere = await create(this, 'on RabbitMQ');
+    const shop = await shopWith(services, ['a1'], { subscribers: { 'search.index': ['thing.lost'] } });
+    await startSearch(elsewhere, { namespace: services.namespace });
+    await shop.replay(request);
+    expect(await elsewhere.effects(1)).to.deep.equal(['a1']);
+    expect(await errorOf(shop.replay({ ...request, to: 'search.indx' }))).to.include('there is no consumer "search.indx"');
+  });
+
   it('waits while RabbitMQ refuses events for a full queue, and loses none', async function () {
     const services = await create(this, 'on RabbitMQ');
     const texts = numbered('a', 12);
