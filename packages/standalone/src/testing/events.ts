@@ -11,6 +11,7 @@ export const buildEvent = <Type extends EventType>(
   subject: string,
   data: GivenData<Type>,
   now: Date,
+  sequence: number,
 ): CloudEvent<EventData<Type>> => {
   if (!Object.hasOwn(catalog, type)) throw new TypeError(`given: the shop has no event "${type}". Correct the type`);
   const definition = catalog[type];
@@ -26,7 +27,7 @@ export const buildEvent = <Type extends EventType>(
     datacontenttype: 'application/json',
     dataschema: dataSchemaOf(type, definition.version),
     correlationid: parsed.data.subject,
-    sequence: '1',
+    sequence: String(sequence),
     data: parsed.data.data as EventData<Type>,
   };
 };

@@ -47,9 +47,14 @@ export interface TestShop {
   advance(ms: number): Promise<void>;
   /**
    * Delivers one of the shop's events to the added services only. Its subject is the id of an order. It resolves when no work is due, so a
-   * retry keeps waiting until you call `idle` or `advance`.
+   * retry keeps waiting until you call `idle` or `advance`. `sequence` is the event's number within its subject, default 1.
    */
-  given<Type extends EventType>(type: Type, subject: string, data: GivenData<Type>): Promise<void>;
+  given<Type extends EventType>(
+    type: Type,
+    subject: string,
+    data: GivenData<Type>,
+    options?: { readonly sequence?: number },
+  ): Promise<void>;
   /** The events that the services have published so far, oldest first. */
   events<Type extends EventType>(type: Type): readonly CloudEvent<EventData<Type>>[];
   events(type?: string): readonly CloudEvent[];
@@ -152,10 +157,10 @@ class RunningTestShop implements TestShop {
     await this.failures.throwForFailedTimers();
   }
 
-  async given<Type extends EventType>(type: Type, subject: string, data: GivenData<Type>): Promise<void> {
+  async given<Type extends EventType>(type: Type, subject: string, data: GivenData<Type>, { sequence = 1 } = {}): Promise<void> {
     this.checkRunning();
     const order = this.find('order');
-    const event = buildEvent(type, subject, data, order.get(Clock).now());
+    const event = buildEvent(type, subject, data, order.get(Clock).now(), sequence);
     const handleDueWork = async (): Promise<void> => order.advance?.(0, { untilIdle: false });
     // The bus confirms a failing event only after its retries, unless the clock takes these over meanwhile.
     await Promise.all([this.busOfGiven?.publish(event), handleDueWork()]);
