@@ -2,6 +2,7 @@ import { defineTypeOrmService, TypeOrmUnitOfWork } from '@ordermill/service-kit'
 import { Reservation, Stock, StoredAdjustment } from './adapters/entities.js';
 import { CreateStock1770000000000 } from './adapters/migrations/1770000000000-create-stock.js';
 import { AddSampleStock1770000000001 } from './adapters/migrations/1770000000001-add-sample-stock.js';
+import { AddReservationChanges1770000000002 } from './adapters/migrations/1770000000002-add-reservation-changes.js';
 import { PublishedOrderVerdicts } from './adapters/published-order-verdicts.js';
 import { stockRoutes } from './adapters/routes.js';
 import { TypeOrmStockRepository } from './adapters/typeorm-stock-repository.js';
@@ -12,7 +13,7 @@ import { Reservations } from './application/reservations.js';
 export const inventory = defineTypeOrmService({
   name: 'inventory',
   entities: [Stock, Reservation, StoredAdjustment],
-  migrations: [CreateStock1770000000000, AddSampleStock1770000000001],
+  migrations: [CreateStock1770000000000, AddSampleStock1770000000001, AddReservationChanges1770000000002],
 
   wire: ({ use, provide }) => {
     provide(StockRepository, TypeOrmStockRepository, TypeOrmUnitOfWork);
@@ -23,7 +24,7 @@ export const inventory = defineTypeOrmService({
 
   adapters: (get, eventing) => {
     const reservations = get(Reservations);
-    // The consumer is ordered, so a cancellation never overtakes its order.
+    // The consumer is ordered, so it handles one event of an order at a time. An event that is sent again still arrives late.
     eventing
       .consumer('orders', { ordered: true })
       .on('order.created', ({ subject, data }) => reservations.reserve(subject, data.items))

@@ -32,6 +32,23 @@ export class Invoice {
   items!: readonly InvoiceItem[];
 }
 
+/** What an event of an order means for its invoice: the invoice is due, or its address was corrected. */
+@Entity('invoice_changes')
+export class InvoiceChange {
+  @PrimaryColumn('uuid', { name: 'order_id' })
+  orderId!: string;
+
+  /** The number of the event within its order. */
+  @PrimaryColumn('integer')
+  sequence!: number;
+
+  @PrimaryColumn('text')
+  type!: 'due' | 'address';
+
+  @Column('jsonb', { nullable: true })
+  address!: ShippingAddress | null;
+}
+
 export class CreateInvoices1770000000000 implements MigrationInterface {
   async up(runner: QueryRunner): Promise<void> {
     await runner.query(`
@@ -42,5 +59,19 @@ export class CreateInvoices1770000000000 implements MigrationInterface {
 
   async down(runner: QueryRunner): Promise<void> {
     await runner.query('drop table invoices');
+  }
+}
+
+export class CreateInvoiceChanges1770000000001 implements MigrationInterface {
+  async up(runner: QueryRunner): Promise<void> {
+    await runner.query(`
+      create table invoice_changes (
+        order_id uuid, sequence integer, type text, address jsonb, primary key (order_id, sequence, type))`);
+    // Without this row, a later correction would change an invoice that has been issued.
+    await runner.query(`insert into invoice_changes select order_id, 0, 'due' from invoices where number is not null`);
+  }
+
+  async down(runner: QueryRunner): Promise<void> {
+    await runner.query('drop table invoice_changes');
   }
 }

@@ -1,10 +1,10 @@
 import { type JobContext, RetryAfter } from '@ordermill/eventing';
 import type { ShopEventing, TypeOrmUnitOfWork } from '@ordermill/service-kit';
-import { LessThanOrEqual } from 'typeorm';
+import { type EntityManager, LessThanOrEqual } from 'typeorm';
 import { z } from 'zod';
 import type { Mailer } from './mailer.js';
 import { type Message, shipmentMessage, trackingMessage, voucherMessage } from './messages.js';
-import { RecipientEntity } from './recipients.js';
+import { type Recipient, RecipientEntity } from './recipients.js';
 
 export const mailEvents = { 'mail.address-expired': z.object({}) };
 export type MailEventing = ShopEventing<typeof mailEvents>;
@@ -18,28 +18,31 @@ const keepAfterEndMs = 14 * dayMs;
 const keepAtMostMs = 180 * dayMs;
 /** The wait for an address doubles from one second, so these add up to about an hour. */
 const maxPostponements = 12;
+/** Higher than the `sequence` of any event, so an address that has expired is not stored again. */
+const expiredVersion = 2 ** 31 - 1;
 
 /** Later events of an order do not have the customer's address, so it is stored until the order's timer deletes it. */
 export const keepAddresses = (eventing: MailEventing): void => {
   const expiry = (orderId: string, inMs: number) =>
     ({ key: `address:${orderId}`, inMs, type: 'mail.address-expired', subject: orderId, data: {} }) as const;
 
-  eventing.on('order.created', async ({ subject: orderId, data: { customer } }, tx) => {
-    const recipient = customer?.email ? { email: customer.email, name: customer.name } : { email: null, name: null };
-    await tx.upsert(RecipientEntity, { orderId, ...recipient }, ['orderId']);
+  // The newest address wins, in whatever order the events arrive.
+  const store = async (
+    tx: EntityManager,
+    orderId: string,
+    version: number,
+    customer?: Pick<Recipient, 'email' | 'name'> | null,
+  ) => {
+    const address = customer?.email ? { email: customer.email, name: customer.name } : { email: null, name: null };
+    await tx.createQueryBuilder().insert().into(RecipientEntity).values({ orderId }).orIgnore().execute();
+    await tx.update(RecipientEntity, { orderId, version: LessThanOrEqual(version) }, { ...address, version });
     // If the end of the order was handled first, its shorter timer stays.
     await eventing.schedule(tx, { ...expiry(orderId, keepAtMostMs), ifExists: 'keep' });
-  });
-  // An update, and not an upsert, so that an address that has expired is not stored again.
-  eventing.on('order.customer-changed', async ({ subject: orderId, sequence, data: { customer } }, tx, { postponements }) => {
-    if (!customer) return;
-    const isKnown = await tx.existsBy(RecipientEntity, { orderId });
-    // This event may have overtaken order.created, which would then store the old address.
-    if (!isKnown && postponements < maxPostponements) throw new RetryAfter(1_000 * 2 ** postponements);
-    // Two corrections can also overtake each other.
-    const version = Number(sequence);
-    const unlessNewer = { orderId, version: LessThanOrEqual(version) };
-    await tx.update(RecipientEntity, unlessNewer, { email: customer.email, name: customer.name, version });
+  };
+
+  eventing.on('order.created', ({ subject, data }, tx) => store(tx, subject, 0, data.customer));
+  eventing.on('order.customer-changed', async ({ subject, sequence, data }, tx) => {
+    if (data.customer) await store(tx, subject, Number(sequence), data.customer);
   });
   eventing.on('order.delivered', ({ subject }, tx) => eventing.schedule(tx, expiry(subject, keepAfterEndMs)));
   eventing.on('order.cancelled', async ({ subject: orderId }, tx) => {
@@ -49,7 +52,9 @@ export const keepAddresses = (eventing: MailEventing): void => {
   eventing.on('voucher.revoked', ({ subject }, tx) =>
     tx.update(RecipientEntity, { orderId: subject }, { isVoucherRevoked: true }),
   );
-  eventing.on('mail.address-expired', ({ subject }, tx) => tx.delete(RecipientEntity, { orderId: subject }));
+  eventing.on('mail.address-expired', ({ subject }, tx) =>
+    tx.update(RecipientEntity, { orderId: subject }, { email: null, name: null, version: expiredVersion }),
+  );
 };
 
 interface Cause {

@@ -5,7 +5,7 @@ export interface Recipient {
   orderId: string;
   email: string | null;
   name: string | null;
-  /** The `sequence` of the last correction of the address, or 0. */
+  /** The `sequence` of the last correction of the address, or 0. An expired address has the highest version. */
   version: number;
   isOrderCancelled: boolean;
   isVoucherRevoked: boolean;

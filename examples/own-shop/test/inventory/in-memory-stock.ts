@@ -1,9 +1,10 @@
 import type { Adjustment, StockRepository } from '../../src/inventory/application/ports.js';
-import type { Pieces, StockLevels } from '../../src/inventory/domain/stock.js';
+import type { OrderReservation } from '../../src/inventory/domain/reservation.js';
+import type { StockLevels } from '../../src/inventory/domain/stock.js';
 
 export class InMemoryStock implements StockRepository {
   private readonly levels: Map<string, number>;
-  private readonly reservations = new Map<string, readonly Pieces[]>();
+  private readonly reservations = new Map<string, OrderReservation>();
   private readonly adjustments = new Map<string, Adjustment>();
 
   constructor(levels: Readonly<Record<string, number>>) {
@@ -38,11 +39,11 @@ export class InMemoryStock implements StockRepository {
     this.adjustments.set(adjustment.id, adjustment);
   }
 
-  async readReservation(orderId: string): Promise<readonly Pieces[]> {
-    return this.reservations.get(orderId) ?? [];
+  async readReservation(orderId: string): Promise<OrderReservation> {
+    return this.reservations.get(orderId) ?? { pieces: [], changes: [] };
   }
 
-  async saveReservation(orderId: string, pieces: readonly Pieces[]): Promise<void> {
-    this.reservations.set(orderId, pieces);
+  async saveReservation(orderId: string, reservation: OrderReservation): Promise<void> {
+    this.reservations.set(orderId, reservation);
   }
 }

@@ -2,6 +2,7 @@ import type { OrderItem } from '@ordermill/contracts';
 import { expect } from 'chai';
 import sinon from 'sinon';
 import { Reservations } from '../../src/inventory/application/reservations.js';
+import { permute } from '../permutations.js';
 import { InMemoryStock } from './in-memory-stock.js';
 
 const item = (sku: string, quantity: number): OrderItem => ({ name: sku.toLowerCase(), sku, quantity, price: '10.00' });
@@ -90,5 +91,41 @@ describe('Reservations', () => {
       { line: 1, quantity: 2 },
     ]);
     expect(stock.available).to.deep.equal({ MUG: 4, TEAPOT: 1 });
+  });
+
+  describe('with events that arrive late', () => {
+    const mugs = (quantity: number) => [{ line: 0, quantity }];
+    const steps = {
+      created: (reservations: Reservations) => reservations.reserve('order-1', [item('MUG', 4)]),
+      sent: (reservations: Reservations) => reservations.markOrderSent('order-1', {}),
+      'parcel of two': (reservations: Reservations) => reservations.markSent('order-1', mugs(2)),
+      'one cancelled': (reservations: Reservations) => reservations.release('order-1', mugs(1)),
+      'one returned': (reservations: Reservations) => reservations.receiveReturn('order-1', mugs(1)),
+      cancelled: (reservations: Reservations) => reservations.release('order-1'),
+    };
+    const histories: readonly { readonly names: readonly (keyof typeof steps)[]; readonly mugsLeft: number }[] = [
+      { names: ['created', 'cancelled'], mugsLeft: 5 },
+      { names: ['created', 'one cancelled', 'sent', 'cancelled'], mugsLeft: 2 },
+      { names: ['created', 'one cancelled', 'sent', 'one returned'], mugsLeft: 3 },
+      { names: ['created', 'parcel of two', 'one cancelled', 'one returned', 'cancelled'], mugsLeft: 4 },
+    ];
+
+    for (const { names, mugsLeft } of histories)
+      it(`leave the same stock for every order of: ${names.join(', ')}`, async () => {
+        for (const arrivals of permute(names)) {
+          const { stock, reservations } = setUp();
+          for (const name of arrivals) await steps[name](reservations);
+          expect(stock.available, arrivals.join(', ')).to.deep.equal({ MUG: mugsLeft, TEAPOT: 1 });
+        }
+      });
+
+    it('refuse a shipment whose pieces were sold again after the cancellation', async () => {
+      const { stock, reservations } = setUp();
+      await steps.created(reservations);
+      await steps.cancelled(reservations);
+      await reservations.reserve('order-2', [item('MUG', 2)]);
+      expect(await steps.sent(reservations).catch(String)).to.contain('More of MUG was sent than is in stock');
+      expect(stock.available).to.deep.equal({ MUG: 3, TEAPOT: 1 });
+    });
   });
 });

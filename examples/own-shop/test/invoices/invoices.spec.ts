@@ -3,7 +3,9 @@ import { orderModule, PlaceOrder } from '@ordermill/order-core';
 import { TypeOrmUnitOfWork } from '@ordermill/service-kit';
 import { startTestShop, type TestShop } from '@ordermill/standalone/testing';
 import { expect } from 'chai';
+import { Invoice } from '../../src/invoices/entities.js';
 import { invoices } from '../../src/invoices/index.js';
+import { permute } from '../permutations.js';
 
 describe('The invoice service', () => {
   let shop: TestShop;
@@ -76,16 +78,53 @@ describe('The invoice service', () => {
     expect(await readInvoice(orderId)).to.equal(invoice);
   });
 
-  it('follows corrections of the billing address until the invoice is issued', async () => {
-    const orderId = randomUUID();
-    const order = { userId: 'ada', amount: '20.00', currency: 'EUR' };
+  describe('with events that arrive late', () => {
+    const order = { userId: 'ada', amount: '20.00', currency: 'EUR', discount: '0.00' };
     const address = { name: 'Ada', line1: '1 Mill Lane', line2: null, region: null, postalCode: null, country: 'DE' };
-    await shop.given('order.created', orderId, { ...order, description: '', paymentMode: 'auto', discount: '0.00', items: [] });
-    await shop.given('order.customer-changed', orderId, { ...order, billingAddress: { ...address, city: 'Kiel' } });
-    await shop.given('order.customer-changed', orderId, { ...order, customer: { id: 'ada', name: 'Ada', email: null } });
-    await shop.given('order.confirmed', orderId, { ...order, sendable: true });
-    await shop.given('order.customer-changed', orderId, { ...order, billingAddress: { ...address, city: 'Ulm' } });
-    expect(await readInvoice(orderId)).to.contain('Kiel');
+
+    type Step = (orderId: string, sequence: number) => Promise<void>;
+    const created: Step = (id, sequence) =>
+      shop.given('order.created', id, { ...order, description: '', paymentMode: 'auto', items: [] }, { sequence });
+    const confirmed: Step = (id, sequence) => shop.given('order.confirmed', id, { ...order, sendable: true }, { sequence });
+    const cancelled: Step = (id, sequence) => shop.given('order.cancelled', id, { ...order, reason: 'rejected' }, { sequence });
+    const renamed: Step = (id, sequence) =>
+      shop.given('order.customer-changed', id, { ...order, customer: { id: 'ada', name: 'Ada', email: null } }, { sequence });
+    const movedTo =
+      (city: string): Step =>
+      (id, sequence) =>
+        shop.given('order.customer-changed', id, { ...order, billingAddress: { ...address, city } }, { sequence });
+
+    /** Gives the events to one new order for each order of arrival, and resolves with the ids of these orders. */
+    const giveInEveryOrder = (steps: readonly Step[]): Promise<string[]> =>
+      Promise.all(
+        permute([...steps.entries()]).map(async (arrivals) => {
+          const orderId = randomUUID();
+          for (const [index, step] of arrivals) await step(orderId, index + 1);
+          return orderId;
+        }),
+      );
+
+    it('follows corrections of the billing address until the invoice is due', async () => {
+      for (const id of await giveInEveryOrder([created, movedTo('Kiel'), confirmed, movedTo('Ulm')]))
+        expect(await readInvoice(id)).to.contain('Kiel');
+    });
+
+    it('uses the newest billing address', async () => {
+      for (const id of await giveInEveryOrder([movedTo('Kiel'), movedTo('Ulm'), renamed])) {
+        await created(id, 0);
+        await confirmed(id, 4);
+        expect(await readInvoice(id)).to.contain('Ulm');
+      }
+    });
+
+    it('keeps an invoice that was due before the cancellation, and deletes a draft after 30 days', async () => {
+      const paid = await giveInEveryOrder([created, confirmed, cancelled]);
+      const unpaid = await giveInEveryOrder([created, cancelled]);
+      await shop.advance(31 * 86_400_000);
+      const { manager } = shop.get(invoices, TypeOrmUnitOfWork);
+      for (const id of paid) expect(await readInvoice(id)).to.contain('Total: 20.00 EUR');
+      for (const orderId of unpaid) expect(await manager.existsBy(Invoice, { orderId })).to.equal(false);
+    });
   });
 
   it('shows an invoice to an accountant, but not to another customer', async () => {

@@ -4,8 +4,10 @@ import { readEnvironment, TypeOrmUnitOfWork } from '@ordermill/service-kit';
 import { startTestShop, type TestShop } from '@ordermill/standalone/testing';
 import { expect } from 'chai';
 import sinon from 'sinon';
+import { IsNull, Not } from 'typeorm';
 import { mail } from '../../src/mail/index.js';
 import { RecipientEntity } from '../../src/mail/recipients.js';
+import { permute } from '../permutations.js';
 import { TestSmtpServer } from './smtp-server.js';
 
 const minuteMs = 60_000;
@@ -35,7 +37,7 @@ describe('The mail service', () => {
   after(() => Promise.all([smtp.stop(), shop.stop()]));
 
   const isAddressStored = (): Promise<boolean> =>
-    shop.get(mail, TypeOrmUnitOfWork).manager.existsBy(RecipientEntity, { orderId });
+    shop.get(mail, TypeOrmUnitOfWork).manager.existsBy(RecipientEntity, { orderId, email: Not(IsNull()) });
 
   it('tells the customer about a shipment', async () => {
     await shop.given('order.created', orderId, created);
@@ -46,28 +48,28 @@ describe('The mail service', () => {
     expect(smtp.mails[0]?.text).to.contain('Hello Ada,').and.contain('Tracking number: PX123');
   });
 
-  it('writes to a corrected address', async () => {
-    await shop.given('order.created', orderId, created);
-    await shop.given('order.customer-changed', orderId, { ...order, customer: { ...customer, email: 'ada@example.com' } });
-    await shop.given('order.sent', orderId, order);
-    expect(smtp.mails.map(({ recipients }) => recipients)).to.deep.equal([['ada@example.com']]);
+  it('writes to the newest address, in whatever order the order and its corrections arrive', async () => {
+    const correct = (email: string, sequence: number) => () =>
+      shop.given('order.customer-changed', orderId, { ...order, customer: { ...customer, email } }, { sequence });
+    const steps = [
+      () => shop.given('order.created', orderId, created),
+      correct('old@example.com', 2),
+      correct('new@example.com', 3),
+    ];
+    for (const arrivals of permute(steps)) {
+      orderId = randomUUID();
+      for (const step of arrivals) await step();
+      await shop.given('order.sent', orderId, order);
+    }
+    expect(smtp.mails.flatMap(({ recipients }) => recipients)).to.deep.equal(Array(6).fill('new@example.com'));
   });
 
-  it('writes to a corrected address, also if the correction overtakes the order', async () => {
+  it('keeps a correction if the order arrives hours later', async () => {
     await shop.given('order.customer-changed', orderId, { ...order, customer: { ...customer, email: 'ada@example.com' } });
+    await shop.advance(120 * minuteMs);
     await shop.given('order.created', orderId, created);
-    await shop.advance(minuteMs);
     await shop.given('order.sent', orderId, order);
     expect(smtp.mails.map(({ recipients }) => recipients)).to.deep.equal([['ada@example.com']]);
-  });
-
-  it('ignores a correction that is older than the stored one', async () => {
-    await shop.given('order.created', orderId, created);
-    // Every event of `given` has the sequence 1.
-    await shop.get(mail, TypeOrmUnitOfWork).manager.update(RecipientEntity, { orderId }, { version: 2 });
-    await shop.given('order.customer-changed', orderId, { ...order, customer: { ...customer, email: 'older@example.com' } });
-    await shop.given('order.sent', orderId, order);
-    expect(smtp.mails.map(({ recipients }) => recipients)).to.deep.equal([['ada@example.org']]);
   });
 
   it('sends one mail for each parcel', async () => {
@@ -154,12 +156,13 @@ describe('The mail service', () => {
     expect(warn.args).to.deep.equal([[`mail: nothing was sent about order ${orderId}, because its address is unknown`]]);
   });
 
-  it('deletes the address 14 days after the delivery', async () => {
+  it('deletes the address 14 days after the delivery, and stores no later correction', async () => {
     await shop.given('order.created', orderId, created);
     await shop.given('order.delivered', orderId, order);
     await shop.advance(13 * dayMs);
     expect(await isAddressStored()).to.equal(true);
     await shop.advance(2 * dayMs);
+    await shop.given('order.customer-changed', orderId, { ...order, customer }, { sequence: 9 });
     expect(await isAddressStored()).to.equal(false);
   });
 

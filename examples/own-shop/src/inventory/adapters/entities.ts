@@ -1,4 +1,5 @@
 import { Check, Column, Entity, PrimaryColumn } from 'typeorm';
+import type { OrderChange } from '../domain/reservation.js';
 import type { Pieces } from '../domain/stock.js';
 
 @Entity('stock')
@@ -18,6 +19,9 @@ export class Reservation {
 
   @Column('jsonb')
   pieces!: readonly Pieces[];
+
+  @Column('jsonb', { default: [] })
+  changes!: readonly OrderChange[];
 }
 
 @Entity('adjustments')

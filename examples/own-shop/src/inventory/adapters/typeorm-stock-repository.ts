@@ -1,7 +1,8 @@
 import type { TypeOrmUnitOfWork } from '@ordermill/service-kit';
 import { In } from 'typeorm';
 import type { Adjustment, StockRepository } from '../application/ports.js';
-import type { Pieces, StockLevels } from '../domain/stock.js';
+import type { OrderReservation } from '../domain/reservation.js';
+import type { StockLevels } from '../domain/stock.js';
 import { Reservation, Stock, StoredAdjustment } from './entities.js';
 
 export class TypeOrmStockRepository implements StockRepository {
@@ -38,13 +39,11 @@ export class TypeOrmStockRepository implements StockRepository {
     await this.unitOfWork.manager.insert(StoredAdjustment, { ...adjustment });
   }
 
-  async readReservation(orderId: string): Promise<readonly Pieces[]> {
-    const reservation = await this.unitOfWork.manager.findOneBy(Reservation, { orderId });
-    return reservation?.pieces ?? [];
+  async readReservation(orderId: string): Promise<OrderReservation> {
+    return (await this.unitOfWork.manager.findOneBy(Reservation, { orderId })) ?? { pieces: [], changes: [] };
   }
 
-  async saveReservation(orderId: string, pieces: readonly Pieces[]): Promise<void> {
-    if (pieces.length === 0) await this.unitOfWork.manager.delete(Reservation, { orderId });
-    else await this.unitOfWork.manager.upsert(Reservation, { orderId, pieces }, ['orderId']);
+  async saveReservation(orderId: string, { pieces, changes }: OrderReservation): Promise<void> {
+    await this.unitOfWork.manager.upsert(Reservation, { orderId, pieces, changes }, ['orderId']);
   }
 }

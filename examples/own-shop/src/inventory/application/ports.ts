@@ -1,4 +1,5 @@
-import type { Pieces, StockLevels } from '../domain/stock.js';
+import type { OrderReservation } from '../domain/reservation.js';
+import type { StockLevels } from '../domain/stock.js';
 
 export interface Adjustment {
   /** The same for every repetition of a request. */
@@ -17,9 +18,9 @@ export abstract class StockRepository {
   abstract addSku(sku: string): Promise<void>;
   abstract findAdjustment(id: string): Promise<Adjustment | undefined>;
   abstract saveAdjustment(adjustment: Adjustment): Promise<void>;
-  /** The pieces of each line that are neither sent nor cancelled. Empty if the order never had a reservation. */
-  abstract readReservation(orderId: string): Promise<readonly Pieces[]>;
-  abstract saveReservation(orderId: string, pieces: readonly Pieces[]): Promise<void>;
+  /** Has no pieces and no changes if nothing is known of the order. */
+  abstract readReservation(orderId: string): Promise<OrderReservation>;
+  abstract saveReservation(orderId: string, reservation: OrderReservation): Promise<void>;
 }
 
 /** Tells the order service whether an order may be sent. */

@@ -1,5 +1,7 @@
 import type { LineQuantity, OrderItem } from '@ordermill/contracts';
-import { findShortage, type Pieces, putBack, splitReservation, takeOut, withSkus } from '../domain/stock.js';
+import { DomainError } from '@ordermill/kernel';
+import { listTakenPieces, type OrderChange } from '../domain/reservation.js';
+import { findShortage, type Pieces, putBack, takeOut } from '../domain/stock.js';
 import type { OrderVerdicts, StockRepository } from './ports.js';
 
 /** Takes an order's pieces out of the stock, and puts them back if the customer does not keep them. */
@@ -11,41 +13,52 @@ export class Reservations {
 
   /** Reserves all pieces and approves the order, or reserves none and rejects it. Items without a SKU need no stock. */
   async reserve(orderId: string, items: readonly OrderItem[]): Promise<void> {
-    const wanted = listGoods(items);
+    const { changes } = await this.stock.readReservation(orderId);
+    const reservation = { pieces: listGoods(items), changes };
+    const wanted = listTakenPieces(reservation);
     const levels = await this.stock.lock(wanted.map(({ sku }) => sku));
     const shortage = findShortage(wanted, levels);
     if (shortage !== undefined) return this.verdicts.reject(orderId, `${shortage} is out of stock.`);
     await this.stock.save(takeOut(wanted, levels));
-    await this.stock.saveReservation(orderId, wanted);
+    await this.stock.saveReservation(orderId, reservation);
     await this.verdicts.approve(orderId);
   }
 
-  /** Ends the reservation of all pieces, unless the order is sent in parcels, which name their own pieces. */
+  /** Notes that all pieces have left, unless the order is sent in parcels, which name their own pieces. */
   async markOrderSent(orderId: string, { inParcels }: { readonly inParcels?: boolean }): Promise<void> {
-    if (!inParcels) await this.markSent(orderId, await this.stock.readReservation(orderId));
+    if (!inParcels) await this.record(orderId, { type: 'order-sent' });
   }
 
-  /** Ends the reservation of pieces that have left, so that a later cancellation does not offer them for sale again. */
-  async markSent(orderId: string, lines: readonly LineQuantity[]): Promise<void> {
-    const { kept } = splitReservation(await this.stock.readReservation(orderId), lines);
-    await this.stock.saveReservation(orderId, kept);
+  /** Notes that pieces have left, so that a cancellation does not offer them for sale again. */
+  markSent(orderId: string, lines: readonly LineQuantity[]): Promise<void> {
+    return this.record(orderId, { type: 'pieces-sent', lines });
   }
 
   /** Puts the cancelled pieces of these lines back. Without lines, it puts back all pieces that have not been sent. */
-  async release(orderId: string, lines?: readonly LineQuantity[]): Promise<void> {
-    const reserved = await this.stock.readReservation(orderId);
-    const { named, kept } = splitReservation(reserved, lines ?? reserved);
-    await this.restock(named);
-    await this.stock.saveReservation(orderId, kept);
+  release(orderId: string, lines?: readonly LineQuantity[]): Promise<void> {
+    return this.record(orderId, lines ? { type: 'pieces-cancelled', lines } : { type: 'order-cancelled' });
   }
 
-  async receiveReturn(orderId: string, lines: readonly LineQuantity[]): Promise<void> {
-    await this.restock(withSkus(lines, await this.stock.readReservation(orderId)));
+  receiveReturn(orderId: string, lines: readonly LineQuantity[]): Promise<void> {
+    return this.record(orderId, { type: 'pieces-returned', lines });
   }
 
-  private async restock(pieces: readonly Pieces[]): Promise<void> {
-    const levels = await this.stock.lock(pieces.map(({ sku }) => sku));
-    await this.stock.save(putBack(pieces, levels));
+  /** Stores a change, and corrects the stock by the difference that it makes. */
+  private async record(orderId: string, change: OrderChange): Promise<void> {
+    const before = await this.stock.readReservation(orderId);
+    const after = { pieces: before.pieces, changes: [...before.changes, change] };
+    const levels = putBack(listTakenPieces(before), await this.stock.lock(before.pieces.map(({ sku }) => sku)));
+    const taken = listTakenPieces(after);
+    // A shipment that arrives after the cancellation takes pieces out again, which may have been sold meanwhile.
+    const shortage = findShortage(taken, levels);
+    if (shortage !== undefined)
+      throw new DomainError(
+        'conflict',
+        'stock_too_low',
+        `More of ${shortage} was sent than is in stock. Adjust the stock, then redrive.`,
+      );
+    await this.stock.save(takeOut(taken, levels));
+    await this.stock.saveReservation(orderId, after);
   }
 }
 
