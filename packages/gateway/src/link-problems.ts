@@ -94,7 +94,7 @@ const checkReplica = async (service: string, replica: Replica): Promise<Finding>
   try {
     const answer = await ask('/health/links');
     const links = answer.status === 200 ? parseBody(linksResponse, answer.body) : undefined;
-    if (!links) return judgeReadiness(service, place, await ask('/health/ready'));
+    if (!links) return judgeReadiness(service, place, await ask('/health/ready'), answer.status === 503);
     if (links.service !== service)
       return faulty('wrong_service', `The gateway finds the ${links.service} service ${place} instead. Correct ${setting}.`);
     return links.problems.length > 0 ? { type: 'running', problems: links.problems } : await checkSignIn(service, replica);
@@ -116,8 +116,16 @@ const checkSignIn = async (service: string, { place, askAsAdmin }: Replica): Pro
   return faulty('service_unready', `It answers a request with your token ${place} with ${status}. ${advice}`);
 };
 
-/** For a replica that does not check its links: it is starting or stopping, is of an earlier release, or was not built with Ordermill. */
-const judgeReadiness = (service: string, place: string, { status, body }: Pick<Answer, 'status' | 'body'>): Finding => {
+/**
+ * For a replica that does not check its links: it is starting or stopping, is of an earlier release, or was not built with Ordermill. A replica
+ * that `wasUnavailable` for that check counts as starting, because by now it may say only that it has not attached to its queues.
+ */
+const judgeReadiness = (
+  service: string,
+  place: string,
+  { status, body }: Pick<Answer, 'status' | 'body'>,
+  wasUnavailable: boolean,
+): Finding => {
   const mayLackHealthRoutes = !serviceNames.some((name) => name === service);
   if (status < 500 && mayLackHealthRoutes) return working;
   const checks = parseBody(readyResponse, body)?.checks ?? { answer: String(status) };
@@ -125,7 +133,7 @@ const judgeReadiness = (service: string, place: string, { status, body }: Pick<A
   if (status === 200)
     return faulty('wrong_service', `The gateway finds another program ${place}. Correct ${variableOf(service)}.`);
   const message = `It is not ready ${place}: ${describeReadiness({ ok: false, checks })}. Check its log.`;
-  const isStartingOrStopping = checks['service'] !== undefined;
+  const isStartingOrStopping = wasUnavailable || checks['service'] !== undefined;
   return isStartingOrStopping ? { type: 'absent', message } : faulty('service_unready', message);
 };
 

@@ -37,6 +37,10 @@ describe('The problems that the gateway adds', () => {
     'an unready replica of 0.5.0': [[links('payment'), unready({ database: 'unreachable' })], 'error service_unready'],
     'a replica that is down beside one that runs': [[ready, 'down'], 'warning service_unreachable'],
     'a replica that starts beside one that runs': [[ready, unready({ service: 'starting' })], 'warning service_unreachable'],
+    'a replica that opens its routes between the two requests, beside one that runs': [
+      [ready, { '/health/links': [503, { code: 'starting' }], ...unready({ database: 'ok', consumer: 'not attached' }) }],
+      'warning service_unreachable',
+    ],
     'no running replica': [['down', unready({ service: 'starting' })], 'error service_unreachable'],
     'replicas that take requests but cannot write': [[ready, broken, broken], 'error database_unavailable'],
     'a replica that refuses the token': [

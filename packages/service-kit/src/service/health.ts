@@ -49,7 +49,7 @@ interface WrittenTables {
 }
 
 const databaseTimeoutMs = 10_000;
-/** A new instance answers requests a moment before it has attached to its queues, so an early check waits for that. */
+/** A new instance answers requests a moment before it has attached to its queues, so an early check waits for that, and then says 503. */
 const attachMs = { afterStart: 30_000, wait: 5_000, poll: 250 };
 
 /** Serves `/health/links`. Requests share a running check, so that a database that hangs does not lose its whole pool to them. */
@@ -76,8 +76,9 @@ export const linkRoutes = (
         cannotWrite(`no answer within ${databaseTimeoutMs / 1_000} seconds`),
       ]);
       ctx.set('Cache-Control', 'no-store');
-      // An instance that stops closes its links on purpose.
-      ctx.status = stopping.aborted ? 503 : 200;
+      // An instance that starts has not opened its links yet, and one that stops closes them on purpose.
+      const isStarting = performance.now() < startedAt + attachMs.afterStart && problems[0]?.code === 'consumer_detached';
+      ctx.status = isStarting || stopping.aborted ? 503 : 200;
       ctx.body = { service, problems };
     })
     .routes();
