@@ -90,12 +90,27 @@ export const readProblems = async (
 const problemsOfStatus = async (database: ServiceDatabase, namespace: string): Promise<readonly Problem[]> => {
   const { service } = database;
   return [
-    ...(await readRelayProblems(database, service).catch(withoutTable)),
+    ...(await problemsOfRelay(database)),
     ...(await problemsOfInstances(database)),
     // As in `status()`, a failure is left out: earlier schemas lack the functions, and a role may lack the right to call them.
     ...(await new MissingConsumers({ database, service }, namespace).problems().catch(() => [])),
     ...(await readOldTransactionProblems(database).catch(withoutTable)),
   ];
+};
+
+/** The library advises starting an instance whenever no relay leads, but the console can see whether that would help. */
+const problemsOfRelay = async (database: ServiceDatabase): Promise<readonly Problem[]> => {
+  const problems = await readRelayProblems(database, database.service).catch(withoutTable);
+  const others = problems.filter(({ code }) => code !== 'no_relay');
+  if (others.length === problems.length) return problems;
+  if ((await database.instances()).length > 0) {
+    const message =
+      'An instance was running within the last 30 seconds, but its events are not being published. Check its log and its other problems.';
+    return [...others, { code: 'no_relay', message }];
+  }
+  // In a long shared log, the search for events gives up without having found one.
+  const isOnlyGuess = (await unknownService(database)).length > 0 && (await database.relay()).lagSeconds === 0;
+  return isOnlyGuess ? others : problems;
 };
 
 const problemsOfInstances = async (database: ServiceDatabase): Promise<readonly Problem[]> => {

@@ -163,6 +163,31 @@ describe('The problems in the console', () => {
       expect(ofHandlers.map(({ severity, code }) => `${severity} ${code}`).join(', ')).to.equal(expected);
     });
 
+  const readRelayMessages = async (statements: readonly string[]): Promise<readonly string[]> => {
+    await store(statements);
+    const problems = await readProblems(database, 'shop', { broker: undefined, accounts: openAccounts() });
+    return problems.filter(({ code }) => code === 'no_relay').map(({ message }) => message);
+  };
+  const unpublished = `
+    insert into eventing.event_log (service, id, type, schema_version, subject, time, appended_at, data, metadata)
+    values ('shipping', 'e1', 'parcel.sent', 1, 'A-1', now(), ${ago(60)}, '{}', '{}')`;
+
+  it('advise starting an instance for unpublished events only if none runs', async () => {
+    expect(String(await readRelayMessages([unpublished]))).to.include('Start an instance');
+    expect(String(await readRelayMessages([added, unpublished]))).to.match(/^An instance was running(?!.*Start)/);
+  });
+
+  it('include no missing relay for an unknown service if the search of a long log gives up', async () => {
+    // The log seems to have no end, which spares the test a million rows.
+    const query = database.query.bind(database);
+    sinon.stub(database, 'query').callsFake(async (statement) => {
+      const rows = await query<object>(statement);
+      return rows.map((row) => ('edge' in row ? { ...row, edge: '1' } : row));
+    });
+    expect(await readRelayMessages(['select'])).to.deep.equal([]);
+    expect(String(await readRelayMessages([timer(5)]))).to.include('may wait behind a million other rows');
+  });
+
   it('tell a late relay that moves from one that has stalled', async () => {
     const late = { service: 'shipping', leading: true, pending: 5_000, lagSeconds: 20 };
     const relay = sinon.stub(database, 'relay').resolves(late);
