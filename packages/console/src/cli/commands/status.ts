@@ -13,6 +13,7 @@ import {
 import { type Command, CommanderError } from 'commander';
 import { serviceOf } from '../../dead-letters.js';
 import { ApiFailure, type Session } from '../client.js';
+import { type Finding, formatFinding, summarizeOutages } from '../outages.js';
 import { count, printResult, tableOf } from '../terminal.js';
 
 interface StatusOptions {
@@ -34,8 +35,8 @@ export const addStatusCommand = (program: Command, connect: () => Session): void
 
 const showStatus = async (session: Session): Promise<void> => {
   const status = await readStatus(session);
-  printResult(session, status, linesOf(status));
-  if (!status.ok) throw new CommanderError(1, 'ordermill.status', 'The system needs an operator.');
+  printStatus(session, status);
+  if (status.problems.length > 0) throw new CommanderError(1, 'ordermill.status', 'The system needs an operator.');
 };
 
 const refreshMs = 2_000;
@@ -45,11 +46,12 @@ const watchStatus = async (session: Session): Promise<void> => {
   const { stdout, pause } = session;
   for (;;) {
     const status = await readStatus(session).catch((error: unknown) => {
-      if (error instanceof ApiFailure && error.isTemporary) return { ok: false, services: [], problems: [error.message] };
+      if (error instanceof ApiFailure && error.isTemporary)
+        return { services: [], problems: [describeFailure(error)], warnings: [] };
       throw error;
     });
     if (stdout.isTTY === true) stdout.write(clearScreen);
-    printResult(session, status, linesOf(status));
+    printStatus(session, status);
     await pause(refreshMs);
   }
 };
@@ -70,11 +72,10 @@ interface ServiceStatus {
 }
 
 interface Status {
-  readonly ok: boolean;
   readonly services: readonly ServiceStatus[];
-  readonly problems: readonly string[];
-  /** They do not change the exit code. Absent when there are none. */
-  readonly warnings?: readonly string[];
+  readonly problems: readonly Finding[];
+  /** They do not change the exit code. */
+  readonly warnings: readonly Finding[];
 }
 
 /** What the API has answered. */
@@ -86,8 +87,8 @@ interface Readings {
   readonly reported: readonly SystemProblem[];
   /** The services whose databases could not be read. */
   readonly unavailable: readonly string[];
-  /** The messages of the requests that failed. */
-  readonly failures: readonly string[];
+  /** The requests that failed, each message once. */
+  readonly failures: readonly Finding[];
 }
 
 const readStatus = async (session: Session): Promise<Status> => judge(await readSystem(session), session.programName);
@@ -117,8 +118,14 @@ const readSystem = async ({ client }: Session): Promise<Readings> => {
     timers: timers?.totals ?? [],
     reported: reported?.data ?? [],
     unavailable: answers.flatMap((answer) => answer?.unavailable ?? []),
-    failures: [...new Set(failures.map(({ message }) => message))],
+    failures: [...new Map(failures.map((failure) => [failure.message, describeFailure(failure)])).values()],
   };
+};
+
+const describeFailure = ({ message }: ApiFailure): Finding => {
+  if (message.startsWith('RabbitMQ ')) return { code: 'broker_unavailable', message };
+  if (message.startsWith('No database can be read')) return { code: 'database_unavailable', message };
+  return { code: 'request_failed', message };
 };
 
 /** Causes come before their symptoms, so that the first line is the one to act on. */
@@ -127,18 +134,21 @@ const judge = (readings: Readings, programName: string): Status => {
   const services = listNames(readings).map((service) => summarize(service, readings));
   const stopped = relays.filter((relay) => hasStopped(relay, readings));
 
-  const describe = (problem: SystemProblem): string => `${problem.service}: ${problem.message}${adviseOn(problem, programName)}`;
+  const describe = (problem: SystemProblem): Finding => ({
+    ...problem,
+    message: problem.message + adviseOn(problem, programName),
+  });
   const reported = readings.reported.filter(({ code }) => code !== 'relay_behind'); // the lag shows it earlier
   const errors = reported.filter(({ severity }) => severity === 'error');
   const problems = [
     ...errors.filter(isBrokenLink).map(describe),
-    ...failures.filter((failure) => !errors.some(({ message }) => failure.startsWith(message))),
-    ...stopped.map(({ service }) => `${service}: not running. Start the service.`),
+    ...failures.filter((failure) => !errors.some(({ message }) => failure.message.startsWith(message))),
+    ...stopped.map(({ service }) => ({ service, code: 'no_relay', message: 'not running. Start the service.' })),
     ...services.flatMap((service) => findSymptoms(service, readings, programName)),
     ...errors.filter((problem) => !isBrokenLink(problem)).map(describe),
   ];
   const warnings = reported.filter(({ severity }) => severity === 'warning').map(describe);
-  return { ok: problems.length === 0, services, problems, ...(warnings.length > 0 && { warnings }) };
+  return { services, problems, warnings };
 };
 
 /** The API names no command, because it does not know which program will show its problems. */
@@ -200,26 +210,39 @@ const hasStopped = ({ service, leading }: RelayResponse, readings: Readings): bo
 // As in the portal. An event is usually published within 50 ms.
 const maxLagSeconds = 10;
 
-const findSymptoms = (status: ServiceStatus, readings: Readings, programName: string): readonly string[] => {
+const findSymptoms = (status: ServiceStatus, readings: Readings, programName: string): readonly Finding[] => {
   const { service, consumers, lagSeconds, deadLetters, failingTimers } = status;
   const isMoving = readings.relays.some((relay) => relay.service === service && relay.moving);
-  const found: string[] = [];
+  const found: Finding[] = [];
+  const add = (code: string, message: string): void => void found.push({ service, code, message });
   if (readings.unavailable.includes(service) && !hasError(readings, service, 'database_unavailable'))
-    found.push('its database cannot be reached.');
+    add('database_unavailable', 'its database cannot be reached.');
   if (consumers === 0 && !status.paused && !isCutOff(readings, service))
-    found.push('no instance is receiving events. Start the service.');
+    add('no_consumer', 'no instance is receiving events. Start the service.');
   if (lagSeconds !== null && lagSeconds >= maxLagSeconds && !isMoving)
-    found.push(`an event has waited ${Math.round(lagSeconds)} s to be published. Check the service and RabbitMQ.`);
+    add('relay_behind', `an event has waited ${Math.round(lagSeconds)} s to be published. Check the service and RabbitMQ.`);
   if (deadLetters)
-    found.push(`${count(deadLetters, 'dead letter')}. See: ${programName} dead-letters groups --service ${service}`);
+    add('dead_letters', `${count(deadLetters, 'dead letter')}. See: ${programName} dead-letters groups --service ${service}`);
   if (failingTimers)
-    found.push(`${count(failingTimers, 'timer')} failed. See: ${programName} timers --failing --service ${service}`);
-  return found.map((problem) => `${service}: ${problem}`);
+    add('timers_failing', `${count(failingTimers, 'timer')} failed. See: ${programName} timers --failing --service ${service}`);
+  return found;
 };
 
 const head = ['SERVICE', 'UNPUBLISHED', 'OLDEST', 'QUEUED', 'RETRYING', 'DEAD LETTERS', 'FAILING TIMERS'];
 
-const linesOf = ({ ok, services, problems, warnings = [] }: Status): readonly string[] => {
+/** The JSON has every problem, while the text summarises an outage. */
+const printStatus = (session: Session, status: Status): void => {
+  const { services, problems, warnings } = status;
+  const json = {
+    ok: problems.length === 0,
+    services,
+    problems: problems.map(formatFinding),
+    ...(warnings.length > 0 && { warnings: warnings.map(formatFinding) }),
+  };
+  printResult(session, json, linesOf(status));
+};
+
+const linesOf = ({ services, problems, warnings }: Status): readonly string[] => {
   const rows = services.map((each) => [
     each.service,
     each.unpublished,
@@ -230,5 +253,10 @@ const linesOf = ({ ok, services, problems, warnings = [] }: Status): readonly st
     each.failingTimers,
   ]);
   const table = rows.length > 0 ? [...tableOf(head, rows), ''] : [];
-  return [...table, ...(ok ? ['No problems.'] : problems), ...warnings.map((warning) => `Warning: ${warning}`)];
+  const { lines, others } = summarizeOutages([...problems, ...warnings]);
+  return [
+    ...table,
+    ...(problems.length === 0 ? ['No problems.'] : lines),
+    ...others.map((finding) => (warnings.includes(finding) ? 'Warning: ' : '') + formatFinding(finding)),
+  ];
 };

@@ -69,12 +69,12 @@ describe('ordermill status', () => {
       'shop               0  0 s          -         -             -               -',
       'voucher            -  -            0         0             0               -',
       '',
+      'voucher: its database cannot be reached.',
       'shop: not running. Start the service.',
       'order: an event has waited 42 s to be published. Check the service and RabbitMQ.',
       'order: 1 dead letter. See: ordermill dead-letters groups --service order',
       'payment: no instance is receiving events. Start the service.',
       'payment: 2 timers failed. See: ordermill timers --failing --service payment',
-      'voucher: its database cannot be reached.',
       '',
     ]);
   });
@@ -116,6 +116,73 @@ describe('ordermill status', () => {
         },
       ],
       problems: ['RabbitMQ cannot be reached. (503)'],
+    });
+  });
+
+  describe('during an outage', () => {
+    const error = (service: string, code: string, message = 'Start an instance, or check the database.') => ({
+      service,
+      code,
+      severity: 'error',
+      message,
+    });
+    const readLines = async (
+      parts: Partial<Parameters<typeof answers>[0]>,
+      data: readonly object[],
+    ): Promise<readonly string[]> => {
+      answers({ ...well, ...parts });
+      const others = api.answer;
+      api.answer = (request) => (request.line.includes('problems') ? [200, { data }] : others(request));
+      const { code, stdout } = await api.ordermill(['status']);
+      expect(code).to.equal(1);
+      return stdout.split('\n\n').at(-1)?.trimEnd().split('\n') ?? [];
+    };
+    const affects = (services: string, server: string): string =>
+      `  This affects ${services}. Check ${server} and the connections to it. Waiting work then continues by itself.`;
+    const brokerDown = 'RabbitMQ cannot be reached: connect ECONNREFUSED';
+
+    it('names the broker once and first, keeps unrelated problems, and has all problems in its JSON', async () => {
+      const reported = [
+        error('voucher', 'service_unreachable', 'Check that it runs.'),
+        error('order', 'broker_disconnected', 'connect ECONNREFUSED'),
+        error('order', 'no_relay'),
+        error('order', 'broker_unavailable', brokerDown),
+        error('payment', 'broker_disconnected', 'heartbeat timeout'),
+        error('payment', 'stalled'),
+        error('payment', 'refund_stopped', 'A refund has stopped.'),
+        error('mail', 'consumer_detached'),
+        error('mail.send', 'queue_stalled'),
+        { ...error('mail', 'events_unchecked'), severity: 'warning' },
+      ];
+      const parts = { relay: [200, { data: [relay('order', 3, 42)] }], queues: [503, { detail: brokerDown }] } as const;
+      expect(await readLines(parts, reported)).to.deep.equal([
+        brokerDown,
+        affects('order, payment, mail', 'RabbitMQ'),
+        'voucher: Check that it runs.',
+        'payment: A refund has stopped.',
+      ]);
+      const { problems } = JSON.parse((await api.ordermill(['status', '--json'])).stdout) as { problems: string[] };
+      expect(problems).to.have.lengthOf(10);
+    });
+
+    it('does not blame the broker for a stopped service if only the console has lost it', async () => {
+      const lines = await readLines({ queues: [503, { detail: brokerDown }] }, [error('order', 'no_relay', 'Start it.')]);
+      expect(lines).to.deep.equal([`${brokerDown} (503)`, 'order: Start it.']);
+    });
+
+    it('names a database server once, and a database with another fault separately', async () => {
+      const failure = [503, { detail: 'No database can be read: connect ECONNREFUSED 127.0.0.1:5432.' }] as const;
+      const refused = 'database: connect ECONNREFUSED 127.0.0.1:5432. Check PostgreSQL.';
+      const lines = await readLines({ relay: failure, timers: failure }, [
+        error('gateway', 'database_unavailable', `It cannot write to its ${refused}`),
+        error('order', 'database_unavailable', `The console cannot read its ${refused}`),
+        error('mail', 'database_unavailable', 'The console cannot read its database: wrong password. Check PostgreSQL.'),
+      ]);
+      expect(lines).to.deep.equal([
+        `${failure[1].detail} (503)`,
+        affects('gateway, order', 'PostgreSQL'),
+        'mail: The console cannot read its database: wrong password. Check PostgreSQL.',
+      ]);
     });
   });
 
