@@ -22,8 +22,15 @@ const maxChained = 32;
 /** A connection may skip the pool only if nobody waits for it, and no pooler or hook expects to see it between two transactions. */
 export const canKeepConnection = (pool: Pool, client: PoolClient): boolean => {
   if (PgPlans.of(client)?.isDirect !== true || (PgSession.of(client)?.chained ?? Infinity) >= maxChained) return false;
-  if (!hasOriginalConnect(pool) || pool.waitingCount > 0 || pool.ending) return false;
+  if (!hasOriginalConnect(pool) || pool.waitingCount > 0 || pool.ending || hasExpired(pool, client)) return false;
   return pool.listenerCount('acquire') + pool.listenerCount('release') === 0 && !Number.isFinite(pool.options.maxUses);
+};
+
+/** Whether the connection has passed `maxLifetimeSeconds`. Only a private member of the pool tells, so without it the answer is yes. */
+const hasExpired = (pool: Pool, client: PoolClient): boolean => {
+  if (!pool.options.maxLifetimeSeconds) return false;
+  const expired: unknown = Reflect.get(pool, '_expired');
+  return !(expired instanceof WeakSet) || expired.has(client);
 };
 
 /** A service may wrap or override `connect`, for example to reset each connection. The original method is on the prototype that defines `waitingCount`. */

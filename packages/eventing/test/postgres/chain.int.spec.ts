@@ -193,6 +193,19 @@ describe('A COMMIT that begins the next transaction', () => {
     ),
   );
 
+  it(
+    'is not used on a connection that has passed maxLifetimeSeconds',
+    withServices(async (services) => {
+      const pool = new pg.Pool({ connectionString: services.url, maxLifetimeSeconds: 0.3 });
+      const outlive: Handler = (name, tx) => name === 'a' && tx.query('select pg_sleep(0.4)');
+      const { shop, chained } = await startBacklog(services, outlive, { database: fromPg(pool) });
+      expect(await services.effects(3)).to.deep.equal(['a', 'b', 'c']);
+      await shop.stop();
+      await pool.end();
+      expect(chained).not.to.include('b');
+    }),
+  );
+
   const hooks: Record<string, (pool: pg.Pool) => DatabaseClient<pg.PoolClient>> = {
     'listens to its pool': (pool) => fromPg(pool.on('acquire', () => undefined)),
     'wraps connect': (pool) => fromPg(Object.assign(pool, { connect: pool.connect.bind(pool) })),
