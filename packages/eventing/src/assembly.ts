@@ -85,6 +85,7 @@ export const assemble = <Tx>(setup: Setup<Tx>): { readonly bus: EventBus; readon
       consumer,
       instanceId: () => runtime.relay.id,
       buildLastStep: tracker?.buildLastStep,
+      findCancelled: tracker?.findCancelled,
     });
   const stores = { client: options.database, database, service: log.service, inboxOf, inboxMs };
   const runtime: ServiceRuntime = new ServiceRuntime({

@@ -14,11 +14,13 @@ export interface InboxOptions<Tx> {
   readonly instanceId: () => string;
   /** Present if the consumer tracks its jobs. Returns a last step for the transaction of a handler, or undefined if the attempt needs none. */
   readonly buildLastStep: ((attempt: Attempt, events: readonly CloudEvent[], role: string) => LastStep | undefined) | undefined;
+  /** Present if the consumer tracks its jobs. Looks up which events of the attempt were cancelled, outside any transaction. */
+  readonly findCancelled?: ((attempt: Attempt) => Promise<readonly CloudEvent[]>) | undefined;
 }
 
 type Key = Pick<CloudEvent, 'source' | 'id'>;
 /** The key is missing if the statement had only one record. */
-export type Added = Key & { readonly role: string };
+export type Added = Key & { readonly role: string; readonly isolation: string };
 
 export interface InboxRecord extends Key {
   /** Milliseconds since 1970. */
@@ -73,10 +75,11 @@ export const explainLock = (cause: unknown): never => {
 };
 
 /**
- * SQL: the role and the ids of the transaction, and its time limit in $1. After `timeoutMs`, the library ends the transaction. Where it cannot, because
+ * SQL: the role, isolation level and ids of the transaction, and its time limit in $1. After `timeoutMs`, the library ends the transaction. Where it cannot, because
  * the pool is full or the instance is cut off, PostgreSQL does so a little later, and frees its locks. Limits that the service has set stay.
  */
-const transactionColumns = `current_setting('role') as role, pg_current_xact_id()::text as xid, pg_backend_pid()::text as pid, concat(
+const transactionColumns = `current_setting('role') as role, current_setting('transaction_isolation') as isolation,
+  pg_current_xact_id()::text as xid, pg_backend_pid()::text as pid, concat(
   case when $1::text is not null and current_setting('statement_timeout') = '0' then set_config('statement_timeout', $1::text, true) end,
   case when $1::text is not null and current_setting('idle_in_transaction_session_timeout') = '0'
     then set_config('idle_in_transaction_session_timeout', $1::text, true) end) as limits`;

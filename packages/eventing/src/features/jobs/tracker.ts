@@ -88,6 +88,11 @@ export class Tracker {
     return (await this.record('failed', [ending])) === 'recorded';
   }
 
+  readonly findCancelled = async ({ events }: Attempt): Promise<readonly CloudEvent[]> => {
+    const found = await Promise.all(events.map(this.isCancelled));
+    return events.filter((_, index) => found[index]);
+  };
+
   /** Applies cancellations until the instance stops and its last handler has ended. Never rejects. */
   async follow(stopping: AbortSignal): Promise<void> {
     const { consumer, onError } = this.options;
@@ -140,7 +145,7 @@ export class Tracker {
 
   private async run(work: Work, attempt: Attempt): Promise<readonly CloudEvent[] | undefined> {
     const { events } = attempt;
-    // With a transaction, the statement that adds the inbox records leaves out cancelled jobs.
+    // With a transaction, the inbox leaves out cancelled jobs.
     const cancelled = this.options.hasTransaction ? [] : await this.findCancelled(attempt);
     if (cancelled.length > 0) return events.filter((event) => !cancelled.includes(event));
     this.running.add(attempt);
@@ -160,11 +165,6 @@ export class Tracker {
     const endings = events.map((event) => ({ event, attempt: attempt.numberOf(event), result, isSkipped }));
     await throughOutage(attempt, () => this.record('done', endings, unflushed).catch(throwOutage));
     return undefined;
-  }
-
-  private async findCancelled({ events }: Attempt): Promise<readonly CloudEvent[]> {
-    const found = await Promise.all(events.map(this.isCancelled));
-    return events.filter((_, index) => found[index]);
   }
 
   private readonly isCancelled = batched(async (events: readonly CloudEvent[]): Promise<readonly boolean[]> => {

@@ -1,11 +1,12 @@
 import { once } from 'node:events';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
-import type pg from 'pg';
+import pg from 'pg';
+import { fromPg } from '../../../src/clients/pg.js';
 import { type CloudEvent, type ConsumerOptions, type JobContext, PermanentError, RetryAfter } from '../../../src/index.js';
 import { moveLettersToJobs } from '../../../src/queue/dead-letters.js';
 import { countOf, gate, Services, transports, writeEffect } from '../../support/services.js';
-import { publish, type Shop, untilOneWaits, withServices } from './support.js';
+import { numbered, publish, type Shop, untilOneWaits, withServices } from './support.js';
 
 /** Writes the job's effect in its transaction, after `before`. */
 type Commit = (before?: (tx: pg.PoolClient) => Promise<unknown>) => Promise<unknown>;
@@ -218,6 +219,37 @@ describe('A tracked job', () => {
       await shop.start();
       await until(async () => (await countOf(services, 'job_results')) === 0);
       expect(await services.database.transaction((tx) => shop.cancelJob(tx, { consumer: 'work', eventId: 'a' }))).to.equal(false);
+    }),
+  );
+
+  it(
+    'does not conflict with other jobs under SERIALIZABLE, and can still be cancelled before and while it runs',
+    withServices(async (services) => {
+      const pool = new pg.Pool({ connectionString: services.url, options: '-c default_transaction_isolation=serializable' });
+      const [worker, web] = [services.open({ database: fromPg(pool) }), services.open()];
+      const cancel = (eventId: string) => services.database.transaction((tx) => web.cancelJob(tx, { consumer: 'work', eventId }));
+      const started: string[] = [];
+      let end = gate();
+      worker.consumer('work', { trackJobs: true, concurrency: 4 }).on('thing.made', async (event, tx) => {
+        started.push(event.id);
+        await writeEffect(event, tx);
+        await end.opened;
+      });
+      await worker.start();
+      // The first round begins before the consumer knows its isolation level.
+      for (const [index, round] of ['a', 'b'].entries()) {
+        end = gate();
+        await cancel(`${round}0`);
+        await publish(services, web, numbered(round, 5));
+        await until(() => started.length >= 4 * (index + 1));
+        await cancel(`${round}1`);
+        end.open();
+        await worker.idle();
+      }
+      await worker.stop();
+      await pool.end();
+      expect(started).to.have.members(['a1', 'a2', 'a3', 'a4', 'b1', 'b2', 'b3', 'b4']);
+      expect(await services.effects()).to.have.members(['a2', 'a3', 'a4', 'b2', 'b3', 'b4']);
     }),
   );
 
