@@ -1,5 +1,5 @@
 import { batched } from '../core/collections.js';
-import { type DatabaseClient, type Queryable, throwOutage } from '../core/database-client.js';
+import { CommitRefused, type DatabaseClient, type Queryable, throwOutage } from '../core/database-client.js';
 import type { CloudEvent } from '../core/event.js';
 import type { Attempt } from '../engine/attempt.js';
 import type { KeyGuard } from '../engine/handler-scope.js';
@@ -10,7 +10,7 @@ import { findTimers, fireTimers, lockTimerKey, type RunningTimer } from '../queu
 import { type TimerId, timerOf } from '../queue/timers.js';
 
 /** Rolls back what a handler has done, because its timer was cancelled or replaced meanwhile. */
-class TimerGone extends Error {
+class TimerGone extends CommitRefused {
   constructor() {
     super('the timer was cancelled while it was handled');
   }

@@ -1,4 +1,4 @@
-import { isLocked, isOutage, throwOutage } from '../core/database-client.js';
+import { BookkeepingFailed, isLocked, isOutage } from '../core/database-client.js';
 import type { CloudEvent } from '../core/event.js';
 import type { Attempt } from '../engine/attempt.js';
 import type { Transaction } from '../engine/middleware.js';
@@ -91,17 +91,25 @@ export const handleWithoutTransaction = async <Tx>(
     await call(transaction, (hasThrown) => {
       state.hasReturned = true;
       if (state.isCommitted) return undefined;
-      // The handler's own error counts, unless an outage has caused it.
-      return hasThrown ? state.committing?.catch((error: unknown) => isOutage(error) && throwOutage(error)) : state.committing;
+      // The handler's own error counts, unless a failure of the database or the library has caused it.
+      if (!hasThrown) return state.committing;
+      return state.committing?.catch((error: unknown) => {
+        if (isExcusable(error)) throw error;
+      });
     });
   } catch (error) {
     if (!state.isCommitted) throw error;
     const message = `The handler of ${event.type} ${event.id} failed after its transaction had committed, and does not run again`;
     onError(new Error(`${message}: ${String(error)}`, { cause: error }));
   }
+  if (state.committing) return;
   // Without an effect in the database, the record of the event is enough.
-  if (!state.committing) await recordThroughOutage(inbox, attempt, event, handler.isLast ? [''] : handler.suffixes);
+  await recordThroughOutage(inbox, attempt, event, handler.isLast ? [''] : handler.suffixes).catch((error: unknown) => {
+    throw attempt.reason ?? new BookkeepingFailed(error);
+  });
 };
+
+const isExcusable = (error: unknown): boolean => isOutage(error) || error instanceof BookkeepingFailed;
 
 export const recordThroughOutage = <Tx>(
   inbox: TransactionInbox<Tx>,
@@ -110,22 +118,23 @@ export const recordThroughOutage = <Tx>(
   suffixes: readonly string[],
 ): Promise<unknown> => throughOutage(attempt, () => inbox.perHandler.record(attempt, event, suffixes));
 
-/** A record that another transaction has locked is retried a few times here, because giving up the slot would make the handler run again. */
-const maxLockedAttempts = 4;
+/** A step that fails although the database works is repeated a few times here, because giving up the slot would make the handler run again. */
+const maxRefusals = 4;
 
 /** Repeats a step during an outage, until the attempt is abandoned or its delivery takes too long. The handler's timeout is paused meanwhile. */
 export const throughOutage = async <Result>(attempt: Attempt, step: () => Promise<Result>): Promise<Result> => {
-  let locks = 0;
+  let refusals = 0;
   attempt.pause();
   try {
     for (let outage: Outage | undefined; ; attempt.check()) {
       try {
         return await step();
       } catch (error) {
-        if (attempt.reason ?? (attempt.isLate || !isOutage(error))) throw error;
-        if (isLocked(error) && (locks += 1) >= maxLockedAttempts) throw error;
+        if (attempt.reason ?? (attempt.isLate || !isExcusable(error))) throw error;
+        if (isLocked(error) || error instanceof BookkeepingFailed) refusals += 1;
+        if (refusals >= maxRefusals) throw error;
         outage ??= new Outage(attempt.options.watchdog);
-        if (!(await outage.explains(error))) throw new Error(String(error), { cause: error });
+        if (isOutage(error) && !(await outage.explains(error))) throw new Error(String(error), { cause: error });
         attempt.options.watchdog?.failed(error);
         await outage.pause(attempt.signal);
       }

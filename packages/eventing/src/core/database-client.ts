@@ -103,7 +103,7 @@ export class TransactionRequiredError extends Error {
   }
 }
 
-/** The connection still works, but something that the handler did prevents its transaction from committing. */
+/** The connection still works, but a cancellation or something that the handler did prevents its transaction from committing. */
 export class CommitRefused extends Error {}
 
 /**
@@ -256,6 +256,15 @@ export class ConnectionLost extends DatabaseUnavailable {
     cause: unknown,
   ) {
     super(`the connection was lost during a handler that ran for ${Math.round(handlerMs)} ms: ${messageOf(cause)}`, { cause });
+  }
+}
+
+/** One of the library's own statements failed after its handler had succeeded. See `afterBookkeepingFailure` for what follows. */
+export class BookkeepingFailed extends Error {
+  override readonly name = 'BookkeepingFailed';
+
+  constructor(cause: unknown) {
+    super(`the handler succeeded, but the library could not record that: ${messageOf(cause)}`, { cause });
   }
 }
 

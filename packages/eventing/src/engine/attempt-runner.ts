@@ -1,4 +1,4 @@
-import { ConnectionLost, isLocked, isOutage } from '../core/database-client.js';
+import { BookkeepingFailed, ConnectionLost, isLocked, isOutage } from '../core/database-client.js';
 import { type Message, type Problem, release, type RetryPolicy } from '../core/ports.js';
 import { isError } from '../core/realms.js';
 import { attemptsBefore, carriedAttempts } from './attempt-counts.js';
@@ -13,6 +13,7 @@ import type { SlowHandlers } from './slow-handlers.js';
 import type { TasksInFlight } from './tasks-in-flight.js';
 import { type DecodedTask, maxWaitForSlotMs, type Task } from './tasks.js';
 import type { TimerPriority } from './timer-priority.js';
+import { failuresOf, isStillExcused } from './uncounted-retries.js';
 
 export interface AttemptRunnerOptions extends AttemptOptions {
   readonly policy: RetryPolicy;
@@ -73,7 +74,7 @@ export class AttemptRunner {
       return remaining?.length ? { type: 'partly-handled', remaining } : { type: 'handled' };
     } catch (error) {
       this.end(attempt, began, error);
-      return this.classify(error, attempt, () => this.outageOf(delivery, began));
+      return this.classify(error, attempt, first, () => this.outageOf(delivery, began));
     }
   }
 
@@ -161,8 +162,8 @@ export class AttemptRunner {
     return running.length;
   }
 
-  /** Finds the cause of an attempt's error. Only the last three results are failures of the handler. */
-  private async classify(error: unknown, attempt: Attempt, outage: () => Outage): Promise<AttemptResult> {
+  /** Finds the cause of an attempt's error. Only the last three results count as a failed attempt. */
+  private async classify(error: unknown, attempt: Attempt, first: DecodedTask, outage: () => Outage): Promise<AttemptResult> {
     if (attempt.isCommitted) return { type: 'handled' };
     if (attempt.heldBack) return { type: 'held-back', handlerCalls: attempt.heldBack };
     const isPermanent = permanentReason(error) !== undefined;
@@ -170,6 +171,8 @@ export class AttemptRunner {
     if (retryAfter) return { type: 'retry-after', retryAfter };
     if (isLocked(error)) return { type: 'locked', error };
     if (await this.isOutage(error, attempt, outage())) return { type: 'outage', error };
+    if (error instanceof BookkeepingFailed && isStillExcused(this.options.policy, failuresOf(first)))
+      return { type: 'unrecorded', error };
     if (isPermanent) return { type: 'failed-permanently', error };
     if (error instanceof HandlerTimeout) return { type: 'timed-out', error };
     return { type: 'failed', error };

@@ -14,6 +14,8 @@ export type AttemptResult =
   | { readonly type: 'retry-after'; readonly retryAfter: RetryAfter }
   /** Another transaction holds a lock that the attempt needs, or the database is unavailable. */
   | { readonly type: 'locked' | 'outage'; readonly error: unknown }
+  /** A statement of the library failed after the handler, and the message is still excused for that. */
+  | { readonly type: 'unrecorded'; readonly error: unknown }
   | HandlerFailure;
 
 type HandlerFailure =
@@ -50,6 +52,7 @@ export type NextStep =
   | { readonly type: 'requeue'; readonly failedAttempts: number }
   | { readonly type: 'postpone'; readonly retryAfter: RetryAfter }
   | { readonly type: 'retry-after-lock'; readonly error: unknown }
+  | { readonly type: 'retry-unrecorded'; readonly error: unknown }
   | { readonly type: 'fail-delivery'; readonly error: unknown; readonly deferredTimeout?: HandlerTimeout };
 
 /** Decides what follows an attempt. */
@@ -72,6 +75,9 @@ export const chooseNextStep = (result: AttemptResult, situation: Situation): Nex
     case 'locked':
       // A batch is split into single events, because each half with the locked event would wait for the lock again.
       return isBatch ? { type: 'split', size: 1 } : { type: 'retry-after-lock', error: result.error };
+    case 'unrecorded':
+      // The cause may be a lock, too.
+      return isBatch ? { type: 'split', size: 1 } : { type: 'retry-unrecorded', error: result.error };
     case 'timed-out':
       // A batch is split into single events, because each half with the slow event would cost another timeout.
       return isBatch ? { type: 'split', size: 1 } : chooseRetry(result, situation);

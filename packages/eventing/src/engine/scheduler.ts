@@ -1,6 +1,6 @@
 import { pauseBefore, pausedFor } from '../core/background.js';
 import { type CloudEvent, timerSource } from '../core/event.js';
-import { done, type Inbox } from '../core/ports.js';
+import { done, type Inbox, type Outcome } from '../core/ports.js';
 import { carriedAttempts, withFailedAttempts } from './attempt-counts.js';
 import { AttemptRunner, type AttemptRunnerOptions, type Delivery } from './attempt-runner.js';
 import { Crashes } from './crashes.js';
@@ -14,7 +14,7 @@ import { afterError } from './retry-policy.js';
 import { SlowHandlers } from './slow-handlers.js';
 import { TasksInFlight } from './tasks-in-flight.js';
 import type { DecodedTask } from './tasks.js';
-import { afterLock, afterOutage } from './uncounted-retries.js';
+import { afterBookkeepingFailure, afterLock, afterOutage, failuresOf } from './uncounted-retries.js';
 
 export interface SchedulerOptions extends AttemptRunnerOptions {
   readonly inbox: Pick<Inbox, 'countTry' | 'forgetTries'>;
@@ -38,7 +38,7 @@ const throttlePauses = { first: 100, longest: 10_000 };
  * - A batch is attempted as a whole, and split when it fails: into halves after an error, and into single events after a timeout. Only attempts
  *   of a single event count.
  * - A failed event is retried at once, then after each delay. Then it becomes a dead letter.
- * - Only a handler's own failure counts. During an outage the work is repeated.
+ * - Only a handler's own failure counts. During an outage the work is repeated, and so it is for 10 minutes if the library fails after a handler.
  * - A message is postponed after RetryAfter, during a pause, and when it has waited for too long. A batch is postponed as a whole.
  */
 export class Scheduler {
@@ -70,6 +70,7 @@ export class Scheduler {
   private async handle(tasks: readonly DecodedTask[], isAmongSuccesses = false, permit?: Permit): Promise<void> {
     const [first] = tasks;
     if (!first) return;
+    const { policy } = this.options;
     const { throttleMs } = this;
     if (throttleMs !== undefined && tasks.length > 1) return this.split(tasks, 1);
     if (throttleMs !== undefined) await pausedFor(throttleMs, first.task.deadline.signal);
@@ -100,7 +101,9 @@ export class Scheduler {
         case 'postpone':
           return this.postpone(delivery, step.retryAfter);
         case 'retry-after-lock':
-          return this.retryAfterLock(delivery, step.error);
+          return this.retryUncounted(delivery, step.error, afterLock(policy, step.error));
+        case 'retry-unrecorded':
+          return this.retryUncounted(delivery, step.error, afterBookkeepingFailure(policy, step.error, failuresOf(first)));
         case 'fail-delivery':
           if (step.deferredTimeout) this.slowHandlers.noteTimeout(first.event, step.deferredTimeout);
           return this.failDelivery(delivery, step.error);
@@ -153,10 +156,10 @@ export class Scheduler {
     );
   }
 
-  private async retryAfterLock({ first, failedAttempts }: Delivery, error: unknown): Promise<void> {
+  private async retryUncounted({ first, failedAttempts }: Delivery, error: unknown, retry: Outcome): Promise<void> {
     const { policy, watchdog } = this.options;
     watchdog?.failed(error);
-    await this.inFlight.finish([first], withFailedAttempts(policy, afterLock(policy, error), first.task.message, failedAttempts));
+    await this.inFlight.finish([first], withFailedAttempts(policy, retry, first.task.message, failedAttempts));
   }
 
   /** After many failed events in a row, events are handled one by one, with this pause before each. Undefined while there is no throttling. */

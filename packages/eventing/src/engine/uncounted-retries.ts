@@ -1,11 +1,15 @@
+import { timerSource } from '../core/event.js';
 import type { Delay, Failed, Failure, Message, Outcome, RetryPolicy } from '../core/ports.js';
 import { describeError } from './failures.js';
 import { delayAfter, longestRetryMs, varied } from './retry-delays.js';
+import type { DecodedTask } from './tasks.js';
 
 // A message that fails through no fault of its own is retried without using up a delay of its policy.
 
 const short = { min: 100, max: 14_500, otherwise: 5_000 };
-const unknownTypeWaitMs = 600_000;
+/** With its jitter, the longest pause is still a short delay. */
+const growing = { min: 100, max: 12_000, jitter: 0.2 };
+const excusedMs = 600_000;
 
 /** The message could not be handled, but not by its own fault. It is retried soon, and the delivery does not count. */
 export const afterOutage = (policy: Pick<RetryPolicy, 'delays' | 'jitter'>, error: unknown): Failed => ({
@@ -21,14 +25,35 @@ export const afterLock = (policy: RetryPolicy, error: unknown): Outcome => {
   return { ...afterOutage(policy, error), ...(delay && delay.ms <= short.max && { delay }) };
 };
 
-/** During a rolling update, a newer replica may know a type or version that this one does not. A message waits 10 minutes for that replica. */
-export const mayAwaitNewerReplica = (policy: RetryPolicy, { failedDeliveries, firstFailedAt = new Date() }: Message): boolean => {
-  // Time spent in the retry delays of earlier failures does not count as waiting.
-  const delayedMs = longestRetryMs({ ...policy, delays: policy.delays.slice(0, failedDeliveries) });
-  return Date.now() - firstFailedAt.getTime() < delayedMs + unknownTypeWaitMs;
+/**
+ * A statement of the library failed after the handler. Each retry calls the handler again, so the pauses grow: each is as long as the message has
+ * been failing, up to a limit.
+ */
+export const afterBookkeepingFailure = (policy: RetryPolicy, error: unknown, { firstFailedAt }: Failures): Failed => {
+  const failingMs = firstFailedAt ? Date.now() - firstFailedAt.getTime() : 0;
+  const ms = Math.min(Math.max(failingMs, growing.min), growing.max);
+  return { ...afterOutage(policy, error), type: 'retry', delay: varied(ms, growing.jitter, Math.random()) };
 };
 
-/** An event is retried soon, and a timer after the policy's last delay. Undefined for a timer whose policy has no delays. */
+type Failures = Pick<Message, 'failedDeliveries' | 'firstFailedAt'>;
+
+/** The table of the default consumer's timers does not store their first failure, so the planned time stands in for it. */
+export const failuresOf = ({ task: { message }, event }: DecodedTask): Failures => {
+  const isDefaultTimer = event.source === timerSource && !message.envelope;
+  return isDefaultTimer ? { failedDeliveries: message.failedDeliveries, firstFailedAt: new Date(event.time) } : message;
+};
+
+/** An unknown type and a failure of the library's bookkeeping are excused for 10 minutes. Then they count, because the cause may be permanent. */
+export const isStillExcused = (policy: RetryPolicy, { failedDeliveries, firstFailedAt = new Date() }: Failures): boolean => {
+  // Time spent in the retry delays of earlier failures does not count as waiting.
+  const delayedMs = longestRetryMs({ ...policy, delays: policy.delays.slice(0, failedDeliveries) });
+  return Date.now() - firstFailedAt.getTime() < delayedMs + excusedMs;
+};
+
+/**
+ * During a rolling update, a newer replica may know a type or version that this one does not. An event is retried soon, and a timer after the
+ * policy's last delay. Undefined for a timer whose policy has no delays.
+ */
 export const awaitNewerReplica = (policy: RetryPolicy, failure: Failure, isTimer: boolean): Failed | undefined => {
   const delay = isTimer ? delayAfter(policy, policy.delays.length, Math.random()) : shortDelay(policy);
   return delay && { type: 'retry', delay, failure, uncounted: true };

@@ -8,6 +8,7 @@ import {
 } from '../core/combined-commits.js';
 import {
   asOutage,
+  BookkeepingFailed,
   codesOf,
   CommitRefused,
   ConnectionLost,
@@ -52,9 +53,9 @@ const startsWithQueryIn = { startsWithQueryIn: true };
  * Runs the transactions of all consumers of a service, and limits their number so that the pool has connections left for other work.
  *
  * When a transaction fails, its phase decides whether the handler is to blame. A failure of the library's statements before the
- * handler never counts against it. A failure in or after the handler does, unless the connection turns out to be dead for a reason
- * other than a transaction timeout. Around BEGIN and COMMIT, the client runs the service's hooks, such as TypeORM's subscribers. A
- * failure there counts unless it comes from the connection, or PostgreSQL says that the transaction has committed.
+ * handler is an outage, and one after the handler is a BookkeepingFailed. A failure in the handler counts, unless the connection turns out
+ * to be dead for a reason other than a transaction timeout. Around BEGIN and COMMIT, the client runs the service's hooks, such as TypeORM's
+ * subscribers. A failure there counts unless it comes from the connection, or PostgreSQL says that the transaction has committed.
  */
 export class Transactions<Tx> {
   /**
@@ -79,8 +80,8 @@ export class Transactions<Tx> {
   }
 
   /**
-   * Rejects with DatabaseUnavailable unless the failure is the handler's own, or the attempt was abandoned. With `first`, the transaction may be
-   * chained to those before and after it, see chain.ts.
+   * Rejects with DatabaseUnavailable or BookkeepingFailed unless the failure is the handler's own, or the attempt was abandoned. With `first`, the
+   * transaction may be chained to those before and after it, see chain.ts.
    */
   async run<Result>(attempt: Attempt, work: Work<Tx, Result>, first?: FirstStatements): Promise<Result> {
     const tag = this.free.pop() ?? (await this.waitForTag(attempt));
@@ -173,7 +174,7 @@ export class Transactions<Tx> {
 
   /** Ends a failed transaction, and resolves with the error of its attempt. */
   private async judge(transaction: WatchedTransaction<Tx>, attempt: Attempt, error: unknown): Promise<unknown> {
-    const { phase, silence, failure, handlerMs, loss } = transaction;
+    const { phase, silence, failure, handlerMs, loss, hasLastStepFailed } = transaction;
     const wasBusy = (transaction.isGivenUp || loss !== undefined) && (await this.end(transaction, attempt));
     if (attempt.reason) return attempt.reason;
     // A statement that the failed handler has left running holds up the rollback, although its connection works.
@@ -193,6 +194,8 @@ export class Transactions<Tx> {
     const isLost = phase === 'commit' ? isLostAtCommit(cause) : loss !== undefined && !silence && !isSlowStatement;
     // A chained commit reports its loss through `onLost`, which knows the next transaction too.
     if (isLost && phase === 'commit' && !transaction.plan.next) this.endLost(transaction.backend, attempt);
+    // An adapter also closes a connection on which the server has only refused a statement.
+    if (hasLastStepFailed && !cannotCommit(cause) && (!isLost || isRefusedStatement(cause))) return new BookkeepingFailed(cause);
     const own = isLost ? await this.findLimit(handlerMs, loss ?? cause) : cause;
     if (isLost && !own) return new ConnectionLost(handlerMs, sqlStateOf(cause) ? cause : (loss ?? cause));
     attempt.hasFailedByItself = true;
@@ -275,13 +278,25 @@ const limits: Readonly<Record<string, string>> = {
 
 /** Whether the server or the client has refused to commit, such as for a deferred constraint, or after a statement had failed. */
 const isRefusedCommit = (error: unknown): boolean => {
-  if (error instanceof CommitRefused || error instanceof TransactionRequiredError) return true;
-  if (codesOf(error).includes(expiredInPrisma)) return true;
+  if (cannotCommit(error)) return true;
   if (isError(error) && error.message.includes('rolled back')) return true;
   if (sqlStateOf(error) in limits) return false;
   return !isConnectionError(error) && codesOf(error).some((code) => /^[\dA-Z]{5}$/.test(code));
 };
+
+/** Whether a statement has only found that the work was cancelled, or that the handler has swallowed an error, or ended or outlasted its transaction. */
+const cannotCommit = (error: unknown): boolean =>
+  error instanceof CommitRefused ||
+  error instanceof TransactionRequiredError ||
+  codesOf(error).includes(expiredInPrisma) ||
+  sqlStateOf(error) === inFailedTransaction;
 const expiredInPrisma = 'P2028';
+
+/** Whether the server has answered with an error, and has not ended the session. */
+const isRefusedStatement = (error: unknown): boolean => {
+  const state = sqlStateOf(error);
+  return state !== '' && !/^(08|57P)/.test(state) && !(state in limits);
+};
 
 /** Whether an error means that the connection or the server has failed. Unless the server sent the error, the adapter knows best. */
 const isLoss = (error: unknown): boolean => {
@@ -321,6 +336,8 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
   handlerMs = 0;
   /** What has failed after the handler had begun. */
   failure: { readonly error: unknown } | undefined;
+  /** Whether the handler had succeeded, and one of the library's statements between the handler and COMMIT has failed. */
+  hasLastStepFailed = false;
   /** Why the connection has not answered after that failure. */
   loss: unknown;
   silence: Error | undefined;
@@ -334,6 +351,7 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
   /** Called just before COMMIT, with the tag of the connection's next transaction. */
   planNext: ((tag: string) => NextTransaction<Tx> | undefined) | undefined;
   private isOpen = false;
+  private hasHandlerSucceeded = false;
   private probing: Promise<unknown> | undefined;
   private loan: Loan<Tx> | undefined;
   private deadline: NodeJS.Timeout | undefined;
@@ -402,6 +420,7 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
       };
       const succeed = (result: Result): void => {
         end();
+        this.hasHandlerSucceeded = true;
         resolve(result);
       };
       const fail = (error: unknown): void => {
@@ -422,7 +441,11 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
 
   async finishWith(step: LastStep): Promise<void> {
     if (this.commits?.canCombine(this.tx)) {
-      this.plan.lastStep = step;
+      const explain = (error: unknown): unknown => {
+        this.hasLastStepFailed = true;
+        return step.explain(error);
+      };
+      this.plan.lastStep = { statements: step.statements, explain };
       return;
     }
     try {
@@ -481,6 +504,7 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
     } catch (error) {
       if (this.phase === 'after') {
         this.failure = { error };
+        this.hasLastStepFailed = this.hasHandlerSucceeded;
         this.loss = await this.findLoss();
       }
       throw error;

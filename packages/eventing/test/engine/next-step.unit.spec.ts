@@ -59,6 +59,7 @@ const cases: Record<string, readonly [AttemptResult, Partial<Situation>, NextSte
     { type: 'split', size: 1 },
   ],
   'retries a locked event later': [{ type: 'locked', error }, { failedAttempts: 2 }, { type: 'retry-after-lock', error }],
+  'splits a batch that could not be recorded': [{ type: 'unrecorded', error }, { batchSize: 5 }, { type: 'split', size: 1 }],
   'keeps a batch whole during an outage': [{ type: 'outage', error }, { batchSize: 5 }, { type: 'wait-for-database', error }],
   'postpones a batch as a whole': [{ type: 'retry-after', retryAfter }, { batchSize: 5 }, { type: 'postpone', retryAfter }],
   'waits for the rate limit without counting an attempt': [

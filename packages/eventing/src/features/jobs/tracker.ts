@@ -2,7 +2,7 @@ import { throughOutage } from '../../consumers/without-transaction.js';
 import { pausedFor, Signal } from '../../core/background.js';
 import { batched } from '../../core/collections.js';
 import type { LastStep } from '../../core/combined-commits.js';
-import { asOutage, lockTimeout, nameOf, type Queryable, sqlStateOf, throwOutage } from '../../core/database-client.js';
+import { CommitRefused, nameOf, type Queryable, sqlStateOf, throwOutage } from '../../core/database-client.js';
 import { contextOf, type OnError } from '../../core/errors.js';
 import { type CloudEvent, scheduleSource, timerSource } from '../../core/event.js';
 import { extensionsOf } from '../../core/extensions.js';
@@ -14,7 +14,7 @@ import { isUnclaimed, storable, unflushed } from '../../postgres/sql.js';
 import { errorTextOf } from '../../queue/stored-messages.js';
 
 /** The reason of a handler's `signal`, and the error that rolls its transaction back. */
-class JobCancelled extends Error {
+class JobCancelled extends CommitRefused {
   override readonly name = 'JobCancelled';
 
   constructor() {
@@ -191,12 +191,8 @@ export class Tracker {
     const { database, consumer } = this.options;
     const text = `select eventing.record_jobs($1::text, $2::text, $3::text::json) as outcome, ${setting} as setting`;
     const statement = { name: nameOf('record-jobs', text), text, values: [consumer, state, encodeEndings(endings)] };
-    try {
-      const [row] = await database.query<{ outcome: string }>(statement);
-      return row?.outcome;
-    } catch (error) {
-      throw explain(error);
-    }
+    const [row] = await database.query<{ outcome: string }>(statement);
+    return row?.outcome;
   }
 
   /** What the handler returned, as JSON. A value that cannot be stored is reported, and does not fail the job. */
@@ -229,10 +225,4 @@ const encodeEndings = (endings: readonly Ending[]): string => {
 /** The SQLSTATE that eventing.record_handled_jobs raises. */
 const jobCancelled = 'P0C01';
 
-const explain = (error: unknown): unknown => {
-  const state = sqlStateOf(error);
-  if (state === jobCancelled) return new JobCancelled();
-  // The job has given way to a transaction that is cancelling it, which costs no attempt.
-  if (state === lockTimeout) return asOutage(error);
-  return error;
-};
+const explain = (error: unknown): unknown => (sqlStateOf(error) === jobCancelled ? new JobCancelled() : error);
