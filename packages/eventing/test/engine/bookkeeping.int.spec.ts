@@ -3,22 +3,11 @@ import { expect } from 'chai';
 import type pg from 'pg';
 import { fromPg } from '../../src/clients/pg.js';
 import type { DatabaseClient } from '../../src/index.js';
-import { publish, withServices } from '../features/jobs/support.js';
+import { publish, refuse, withServices } from '../features/jobs/support.js';
 import { type Services, writeEffect } from '../support/services.js';
 
 const oneAttempt = { attempts: 1, delays: [] };
 const tracked = { trackJobs: true, retry: oneAttempt };
-
-/** Makes the first `times` inserts into a table of the library fail with a SQLSTATE. */
-const refuse = ({ pool }: Services, table: string, code: string, times: number, condition = 'true') =>
-  pool.query(`
-    create sequence refusals;
-    create function refuse() returns trigger language plpgsql as $$
-      begin
-        if nextval('public.refusals') <= ${times} then raise 'refused' using errcode = '${code}'; end if;
-        return new;
-      end $$;
-    create trigger refuse before insert on eventing.${table} for each row when (${condition}) execute function refuse()`);
 
 const untilReported = ({ errors }: Services) =>
   until(() => errors.all.some((error) => error.includes('the library could not record that: refused')));

@@ -4,7 +4,7 @@ import { createEventing, PermanentError } from '../../../src/index.js';
 import type { Service } from '../../clients/service.js';
 import * as clients from '../../support/client-services.js';
 import type { Services } from '../../support/services.js';
-import { withServices } from './support.js';
+import { refuse, withServices } from './support.js';
 
 const useEveryFeature = async ({ namespace, pool, errors }: Services, { database, begin, insert }: Service<unknown>) => {
   const onError = (error: unknown) => errors.add(String(error));
@@ -45,7 +45,7 @@ const useEveryFeature = async ({ namespace, pool, errors }: Services, { database
     await shop.idle();
     expect(await notes()).to.deep.equal([-2, 1, 4, 6]);
     await until(async () => (await shop.erase({ extensions: { tenant: 'a' } })).remaining === 0);
-    expect([await shop.getJob({ consumer: 'work', eventId: '1' }), errors.all.length]).to.deep.equal([undefined, 1]);
+    expect([await shop.getJob({ consumer: 'work', eventId: '1' }), errors.all.length]).to.deep.equal([undefined, 2]);
   } finally {
     await shop.stop();
   }
@@ -61,6 +61,8 @@ describe('The options of a job queue, behind PgBouncer', () => {
       `work ${name}`,
       withServices(async (services) => {
         await services.pool.query('create table note (id integer primary key, text text)');
+        // The first result cannot be stored, which is reported and costs no attempt.
+        await refuse(services, 'job_results', '42501', 1, `new.state = 'done'`);
         const pgbouncer = await startPgbouncer(services.url);
         // Only postgres.js reads this parameter. Its pipelined statements hang behind PgBouncer in transaction mode.
         const client = (await connect(`${pgbouncer.urlOf('transaction')}?max_pipeline=1`)) as Service<unknown>;

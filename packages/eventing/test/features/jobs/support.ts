@@ -42,3 +42,14 @@ export const untilOneWaits = ({ pool }: Services): Promise<void> =>
     const text = `select from pg_stat_activity where datname = current_database() and wait_event_type = 'Lock'`;
     return (await pool.query(text)).rowCount === 1;
   });
+
+/** Makes the first `times` inserts into a table of the library fail with a SQLSTATE. */
+export const refuse = ({ pool }: Services, table: string, code: string, times: number, condition = 'true') =>
+  pool.query(`
+    create sequence refusals;
+    create function refuse() returns trigger language plpgsql as $$
+      begin
+        if nextval('public.refusals') <= ${times} then raise 'refused' using errcode = '${code}'; end if;
+        return new;
+      end $$;
+    create trigger refuse before insert on eventing.${table} for each row when (${condition}) execute function refuse()`);
