@@ -8,7 +8,7 @@ import { createDatabase } from '../services.js';
 import { percentile } from '../statistics.js';
 import type { ConsumerProcess } from './consumer-process.js';
 import { isSlow, type Message, now, type Producer, type Setup, tables, type Workload } from './contender.js';
-import { loadContender, openPool } from './contenders.js';
+import { openPool } from './contenders.js';
 
 const producers = 16;
 const orderedSubjects = 1_000;
@@ -91,7 +91,7 @@ export const measureTraffic = async (trial: Trial, consumer: ConsumerProcess, { 
   const traffic = { ...pace, count: first + count };
   await consumer.start(setup);
   const pool = await openPool(setup);
-  const producer = await (await loadContender(consumer.name)).produce(setup, pool);
+  const producer = await (await consumer.loadContender()).produce(setup, pool);
   let committed: readonly number[];
   const began = Date.now();
   try {
