@@ -27,10 +27,10 @@ const reminderOf = (invoiceId: string) => `reminder:${invoiceId}`;
 // The customer has to pay within 14 days after Ordermill has sent the order.
 eventing.on('order.sent', async (event, tx) => {
   const dueAt = new Date(Date.parse(event.time) + paymentTermMs);
-  const unpaid = { orderId: event.subject, paidAt: IsNull() };
-  for (const { id } of await tx.find(Invoice, { where: unpaid, lock: { mode: 'pessimistic_write' } })) {
+  const where = { orderId: event.subject };
+  for (const { id, paidAt } of await tx.find(Invoice, { where, lock: { mode: 'pessimistic_write' } })) {
     await tx.update(Invoice, id, { dueAt });
-    await eventing.schedule(tx, { key: reminderOf(id), at: dueAt, type: 'invoice.overdue', subject: id, data: {} });
+    if (!paidAt) await eventing.schedule(tx, { key: reminderOf(id), at: dueAt, type: 'invoice.overdue', subject: id, data: {} });
   }
 });
 
