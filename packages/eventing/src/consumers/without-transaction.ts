@@ -105,7 +105,7 @@ export const handleWithoutTransaction = async <Tx>(
   if (state.committing) return;
   // Without an effect in the database, the record of the event is enough.
   await recordThroughOutage(inbox, attempt, event, handler.isLast ? [''] : handler.suffixes).catch((error: unknown) => {
-    throw attempt.reason ?? new BookkeepingFailed(error);
+    throw attempt.reason ?? (error instanceof BookkeepingFailed ? error : new BookkeepingFailed(error));
   });
 };
 

@@ -268,6 +268,14 @@ export class BookkeepingFailed extends Error {
   }
 }
 
+/** Whether the server works, and has answered a statement with an error. */
+export const isRefusal = (error: unknown): boolean => sqlStateOf(error) !== '' && !isConnectionError(error);
+
+/** For a statement that records a handler's success outside a transaction. Waiting would end an outage, but may never end a refusal. */
+export const throwUnrecorded = (error: unknown): never => {
+  throw isRefusal(error) && !isLocked(error) ? new BookkeepingFailed(error) : asOutage(error);
+};
+
 /** Whether the database is unavailable. Compares the code, because errors of other classes have it too. */
 export const isOutage = (error: unknown): boolean => codeOf(error) === 'store_unavailable';
 

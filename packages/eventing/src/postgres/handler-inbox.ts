@@ -1,5 +1,5 @@
 import { batched, groupBy } from '../core/collections.js';
-import { isLocked, type Queryable, readCommitted, throwOutage } from '../core/database-client.js';
+import { isRefusal, type Queryable, readCommitted, throwOutage, throwUnrecorded } from '../core/database-client.js';
 import { type CloudEvent, timerSource } from '../core/event.js';
 import type { Attempt } from '../engine/attempt.js';
 import {
@@ -43,9 +43,11 @@ export class HandlerInbox<Tx> {
   /** Adds these records for a handler that needed no transaction. */
   record(attempt: Attempt, event: CloudEvent, suffixes: readonly string[]): Promise<unknown> {
     const records = recordsOf(attempt, event, suffixes);
-    // The records of several events share a statement, and the locked record may belong to another event. So retry these records alone.
+    // The records of several events share a statement, and the locked or refused record may belong to another event. So retry these records alone.
     return this.write(records).catch((error: unknown) =>
-      isLocked(error) ? this.options.database.query(insertRecords(this.options, records)).catch(throwOutage) : throwOutage(error),
+      isRefusal(error)
+        ? this.options.database.query(insertRecords(this.options, records)).catch(throwUnrecorded)
+        : throwOutage(error),
     );
   }
 

@@ -52,6 +52,28 @@ describe('A statement of the library that fails after a handler', () => {
     );
   }
 
+  for (const [table, condition] of [
+    ['inbox', `new.id = 'a'`],
+    ['job_results', `new.event_id = 'a' and new.state = 'done'`],
+  ] as const)
+    it(
+      `blocks no slot and ends as a dead letter if ${table} keeps refusing a handler that has no transaction`,
+      withServices(async (services) => {
+        await refuse(services, table, '23514', 1_000, condition);
+        const shop = services.open();
+        const handled: string[] = [];
+        const consumer = shop.consumer('work', { ...tracked, transaction: false, concurrency: 1 });
+        consumer.on('thing.made', ({ id }) => void handled.push(id));
+        await shop.start();
+        await publish(services, shop, ['a', 'b']);
+        await untilReported(services);
+        await until(() => handled.includes('b'));
+        const aged = `update eventing.jobs set first_failed_at = now() - interval '11 minutes' where first_failed_at is not null`;
+        await until(async () => (await services.pool.query(aged)).rowCount === 1);
+        expect(await services.deadLetters('shop.work', 1)).to.deep.equal(['a exhausted']);
+      }),
+    );
+
   it(
     'costs a timer no attempt',
     withServices(async (services) => {

@@ -2,7 +2,7 @@ import { throughOutage } from '../../consumers/without-transaction.js';
 import { pausedFor, Signal } from '../../core/background.js';
 import { batched } from '../../core/collections.js';
 import type { LastStep } from '../../core/combined-commits.js';
-import { CommitRefused, nameOf, type Queryable, sqlStateOf, throwOutage } from '../../core/database-client.js';
+import { CommitRefused, nameOf, type Queryable, sqlStateOf, throwOutage, throwUnrecorded } from '../../core/database-client.js';
 import { contextOf, type OnError } from '../../core/errors.js';
 import { type CloudEvent, scheduleSource, timerSource } from '../../core/event.js';
 import { extensionsOf } from '../../core/extensions.js';
@@ -163,7 +163,7 @@ export class Tracker {
     const result = this.resultOf(attempt);
     const isSkipped = attempt.begunAt === undefined;
     const endings = events.map((event) => ({ event, attempt: attempt.numberOf(event), result, isSkipped }));
-    await throughOutage(attempt, () => this.record('done', endings, unflushed).catch(throwOutage));
+    await throughOutage(attempt, () => this.record('done', endings, unflushed).catch(throwUnrecorded));
     return undefined;
   }
 
