@@ -7,7 +7,7 @@ export interface Account {
   /** How far each publisher's log has been compared with the inbox. */
   readonly cursors: Readonly<Record<string, Checkpoint>>;
   readonly entries: readonly Entry[];
-  /** The time of the last conclusive check. It keeps several consoles from judging sooner than one. */
+  /** The time of the last conclusive check, which keeps a console of 0.7.0 from judging again at once. */
   readonly judgedAt: number;
   /** For each of the last checks, how many messages the broker held whose events are unknown, such as those in retry queues. */
   readonly unseen: readonly number[];
@@ -36,6 +36,8 @@ export interface Sample {
   readonly retries: readonly { readonly delay: number; readonly count: number }[];
   /** The messages that instances held beyond those that they listed. */
   readonly unlisted: number;
+  /** The length of the dead-letter queue on RabbitMQ. */
+  readonly deadLetters: number;
 }
 
 /** An event is stored by its position, not by its id or subject, so an account has no personal data. */
@@ -95,8 +97,8 @@ export interface Sighting {
 }
 
 export const afterSighting = (entry: Entry, { place, hasLeftQueue, isConclusive, isReplaying }: Sighting): Entry => {
-  if (place === 'returned') return { ...withState(entry, 'suspect'), returned: 'yes' };
-  const state = place === 'nowhere' ? stateWhenNotFound(entry, isReplaying) : place;
+  if (place === 'returned' && entry.state !== 'dead letter') return { ...withState(entry, 'suspect'), returned: 'yes' };
+  const state = place === 'in flight' || place === 'stored' ? place : stateWhenNotFound(entry, isReplaying);
   if (state !== entry.state) return withState(entry, state);
   if (state === 'suspect' && !hasLeftQueue) return { ...entry, checks: 0 };
   return isConclusive ? { ...entry, checks: Math.min(entry.checks + 1, maxChecks) } : entry;

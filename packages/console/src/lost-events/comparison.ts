@@ -54,7 +54,8 @@ export class Comparison {
     let account = continueWatch(stored, lists, publishers);
     if (account.entries.length > 0) {
       const traffic = await readTraffic(subscription, broker);
-      const isDue = Math.abs(traffic.at - account.judgedAt) >= 0.75 * intervalMs;
+      // Several consoles must not judge much sooner than one.
+      const isDue = Math.abs(traffic.at - (account.samples?.at(-1)?.at ?? 0)) >= 0.75 * intervalMs;
       const isConclusive = isDue && traffic.isAttached && lists.isKnown;
       if (!isConclusive && traffic.waiting > maxWaiting) return stored;
       account = await this.judgeEntries(account, { traffic, lists, isConclusive });
@@ -72,9 +73,10 @@ export class Comparison {
     // A console that reads none of the publishers must not use up the turn of one that does.
     if (!check.isConclusive || this.eventIds.size === 0) return account;
 
-    const { at, waiting, retries } = traffic;
+    const { at, waiting, retries, deadLetters } = traffic;
     const { unlisted } = lists;
-    account = addSample(account, { at, waiting, retries, unlisted, deliveredUntil: account.deliveredUntil ?? 0 }, intervalMs);
+    const { deliveredUntil = 0 } = account;
+    account = addSample(account, { at, waiting, retries, deadLetters, unlisted, deliveredUntil }, intervalMs);
     const unseen = [...account.unseen, countRetries(traffic) + unlisted].slice(-checksUntilLost);
     account = { ...account, judgedAt: at, unseen };
     // Each read counts as a delivery of every dead letter, so the queue is read only before an alarm, or if letters may have left it.

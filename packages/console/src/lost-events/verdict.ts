@@ -1,5 +1,6 @@
 // When a missing event counts as lost. RabbitMQ can only count the messages in its queues, so there are two rules: a quick one for events that no
 // instance has retried, and a slow one that counts the retries.
+import { defaultRetryPolicy } from '@ordermill/eventing/internal';
 import { type Account, checksUntilLost, type Entry, maxChecks, type Sample } from './account.js';
 
 /** After a restart, RabbitMQ can hold due retries out of sight for 180 seconds, which are nine checks. */
@@ -16,7 +17,7 @@ export const findNewLosses = (account: Account, intervalMs: number): readonly En
 /** An event that was never returned is in no retry queue. So once it has left the consumer's queue, only an instance or the dead-letter queue can have it. */
 const findNeverRetried = (suspects: readonly Entry[], { samples = [], letters }: Account): readonly Entry[] => {
   const overdue = suspects.filter(({ returned, checks }) => returned === 'never' && checks >= checksUntilLost);
-  return overdue.length > highest(samples, ({ unlisted }) => unlisted) + letters.unread ? overdue : [];
+  return overdue.length > highest(samples, ({ unlisted }) => unlisted) + countUnreadLetters(samples, letters) ? overdue : [];
 };
 
 /**
@@ -29,13 +30,18 @@ const findSurplus = (suspects: readonly Entry[], account: Account, intervalMs: n
   const [start] = window;
   if (!start) return [];
   const { disturbedAt = 0, letters } = account;
-  const isMissingFor = (delay: number, { since = Infinity }: Entry): boolean =>
-    delay === 0 ? since < start.deliveredUntil : Math.max(since, disturbedAt) + delay < start.deliveredUntil;
+  const isMissingFor = (delay: number, { since = Infinity }: Entry): boolean => {
+    if (delay === 0) return since < start.deliveredUntil;
+    // Jitter lengthens a delay. The window is one check longer than it must be, which covers the jitter of a short delay.
+    const longestStay = Math.max(delay, delay * (1 + defaultRetryPolicy.jitter) - intervalMs);
+    return Math.max(since, disturbedAt) + longestStay < start.deliveredUntil;
+  };
 
   const delays = new Set(window.flatMap(({ retries }) => retries.map(({ delay }) => delay)));
   return [0, ...delays].flatMap((delay) => {
     const overdue = suspects.filter((entry) => isMissingFor(delay, entry));
-    const explained = highest(window, (sample) => countRetries(sample, delay) + sample.unlisted) + letters.unread;
+    const explained =
+      highest(window, (sample) => countRetries(sample, delay) + sample.unlisted) + countUnreadLetters(window, letters);
     return overdue.length > explained ? overdue : [];
   });
 };
@@ -48,7 +54,8 @@ export const findUndecided = ({ entries, samples = [], letters }: Account): read
   const overdue = entries.filter(
     ({ state, returned, checks }) => state === 'suspect' && returned === 'unknown' && checks >= maxChecks,
   );
-  const explained = highest(samples.slice(-maxChecks), (sample) => countRetries(sample) + sample.unlisted) + letters.unread;
+  const explained =
+    highest(samples.slice(-maxChecks), (sample) => countRetries(sample) + sample.unlisted) + countUnreadLetters(samples, letters);
   return overdue.length > explained ? overdue : [];
 };
 
@@ -79,5 +86,9 @@ export const addSample = (account: Account, sample: Sample, intervalMs: number):
 /** The messages in the retry queues whose delay is longer than `minDelay`. */
 export const countRetries = ({ retries }: Pick<Sample, 'retries'>, minDelay = -1): number =>
   retries.filter(({ delay }) => delay > minDelay).reduce((sum, { count }) => sum + count, 0);
+
+/** The dead letters that the console could not read, and those that have left their queue during these samples, and may wait in the backlog. */
+const countUnreadLetters = (samples: readonly Sample[], { unread }: Account['letters']): number =>
+  unread + highest(samples, ({ deadLetters }) => deadLetters) - (samples.at(-1)?.deadLetters ?? 0);
 
 const highest = (samples: readonly Sample[], count: (sample: Sample) => number): number => Math.max(0, ...samples.map(count));

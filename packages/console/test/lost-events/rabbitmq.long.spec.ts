@@ -47,9 +47,12 @@ describe('The account of events on RabbitMQ', () => {
     await system.untilRow(`inbox where id = '${id}'`);
   };
   const makeDeadLetter = async (): Promise<void> => {
-    await system.consume(withoutRetry, fail);
+    const failing = await system.consume(withoutRetry, fail);
     await system.publish(['a']);
     await system.untilLength('.dlq', 1);
+    // That instance would list the letter for a minute.
+    await failing.stop();
+    await system.consume();
   };
   const pause = async (): Promise<void> => {
     await system.ops.call('POST', '/consumers/mail.send/pause', {});

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { type Account, checksUntilLost, emptyAccount, type Entry } from '../../src/lost-events/account.js';
+import { type Account, checksUntilLost, emptyAccount, type Entry, type Sample } from '../../src/lost-events/account.js';
 import { addSample, findNewLosses } from '../../src/lost-events/verdict.js';
 
 describe('An event that was found nowhere', () => {
@@ -13,6 +13,7 @@ describe('An event that was found nowhere', () => {
     readonly retries?: (now: number) => Readonly<Record<number, number>>;
     /** How long a message waits in the consumer's queue. */
     readonly lag?: number;
+    readonly letters?: (now: number) => number;
     readonly disturbedAt?: number;
     readonly returned?: 'never' | 'unknown';
     /** How often a check is conclusive. */
@@ -20,15 +21,33 @@ describe('An event that was found nowhere', () => {
   }
 
   /** When the event is called lost, if that happens within three hours. */
-  const findVerdictTime = ({ retries = () => ({}), lag = 0, disturbedAt = 0, returned = 'unknown', spacing = 20 }: History) => {
-    let account: Account = { ...emptyAccount, disturbedAt: disturbedAt * 1_000 };
+  const findVerdictTime = ({
+    letters = () => 0,
+    retries = () => ({}),
+    lag = 0,
+    disturbedAt = 0,
+    returned = 'unknown',
+    spacing = 20,
+  }: History) => {
+    let samples: readonly Sample[] = [];
     for (let checks = 1; checks * spacing < 3 * hour; checks += 1) {
       const now = checks * spacing;
       const deliveredUntil = (now - lag) * 1_000;
       const queues = Object.entries(retries(now)).map(([delay, count]) => ({ delay: Number(delay) * 1_000, count }));
-      account = { ...account, deliveredUntil, entries: [{ ...suspect, returned, checks: Math.min(checks, checksUntilLost) }] };
-      account = addSample(account, { at: now * 1_000, deliveredUntil, waiting: lag, retries: queues, unlisted: 0 }, intervalMs);
-      expect(account.samples).to.have.length.at.most(100);
+      const checked: Account = {
+        ...emptyAccount,
+        disturbedAt: disturbedAt * 1_000,
+        samples,
+        deliveredUntil,
+        entries: [{ ...suspect, returned, checks: Math.min(checks, checksUntilLost) }],
+      };
+      const account = addSample(
+        checked,
+        { at: now * 1_000, deliveredUntil, waiting: lag, retries: queues, unlisted: 0, deadLetters: letters(now) },
+        intervalMs,
+      );
+      samples = account.samples ?? [];
+      expect(samples).to.have.length.at.most(100);
       if (findNewLosses(account, intervalMs).length > 0) return now;
     }
     return undefined;
@@ -52,6 +71,11 @@ describe('An event that was found nowhere', () => {
   /** In each of these, the event is a retry that arrives at the given time. */
   const retriesOnTheirWay: Record<string, readonly [arrivesAt: number, History]> = {
     'waits in a retry queue for an hour': [hour, { retries: (now) => (now < hour ? { [hour]: 1 } : {}) }],
+    'waits for a fifth longer, because of its jitter': [1.2 * hour + 180, { retries: () => ({ [hour]: 1 }) }],
+    'was a dead letter that was redriven into a backlog': [
+      50 + 10 * minute,
+      { returned: 'never', lag: 10 * minute, letters: (now) => (now < 50 ? 1 : 0) },
+    ],
     'was hidden by a restart of RabbitMQ just as it became due': [
       minute + 190,
       { retries: (now) => (now < minute ? { [minute]: 1 } : {}) },

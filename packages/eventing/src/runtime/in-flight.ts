@@ -6,7 +6,7 @@ import type { Returned } from '../core/ports.js';
 import { heartbeatMs, isAlive } from '../postgres/instances.js';
 
 const key = 'status: in flight';
-const maxListed = 1_000;
+const maxListed = 5_000;
 
 export interface InFlight {
   readonly ids: readonly string[];

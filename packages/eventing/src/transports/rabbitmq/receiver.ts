@@ -181,7 +181,7 @@ export class RabbitMqReceiver implements Receiver {
   }
 
   private settleOne(delivery: Delivery, outcome: Outcome = release): void {
-    if (outcome.type === 'retry' || outcome.type === 'release') this.returnedMessages.add(delivery.message.properties.messageId);
+    if (outcome.type !== 'done') this.returnedMessages.add(delivery.message.properties.messageId);
     switch (outcome.type) {
       case 'done':
         return delivery.channel.ack(delivery.message);

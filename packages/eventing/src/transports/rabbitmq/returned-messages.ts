@@ -3,10 +3,10 @@ import type { Returned } from '../../core/ports.js';
 
 /** Long enough for a heartbeat to list the message, and for the console to read that list. */
 const keepMs = 60_000;
-const maxKept = 1_000;
+const maxKept = 5_000;
 
 /**
- * The messages that a consumer has just given back to RabbitMQ, for a retry or a redelivery. RabbitMQ can only count them, so without this list the
+ * The messages that a consumer has just given back to RabbitMQ, as retries, dead letters or for a redelivery. RabbitMQ can only count them, so without this list the
  * console could not tell them from lost events.
  */
 export class ReturnedMessages {
