@@ -63,6 +63,10 @@ export class ConsumerEngine {
     return !watchdog.isSuspended && !backpressure.pause.isPaused && !backpressure.isHeldBack;
   }
 
+  get isIdle(): boolean {
+    return this.slots?.isIdle ?? true;
+  }
+
   processorOf(work: Work): Processor {
     return this.slots?.processorOf(work) ?? processorOfBatches(this.scheduler, work);
   }

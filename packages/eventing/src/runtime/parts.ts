@@ -1,7 +1,10 @@
+import type { Timers } from '../consumers/event-sourced-timers.js';
+import type { RunningConsumer } from '../consumers/running-consumer.js';
 import type { ConsumerContext, ConsumerExtension } from '../consumers/sources.js';
 import type { Labels, Reading } from '../core/metrics.js';
-import type { EventBus } from '../core/ports.js';
+import type { EventBus, RetryPolicy } from '../core/ports.js';
 import type { ServiceLog } from '../outbox/log.js';
+import type { Relay } from '../outbox/relay.js';
 import type { Expiry } from '../outbox/retention.js';
 import type { ClaimLoop } from '../queue/claim-loop.js';
 import type { QueueTable } from '../queue/table.js';
@@ -44,3 +47,13 @@ export interface Part {
 
 /** Registers a feature, such as schedules, with a runtime. */
 export type Feature = (context: RuntimeContext) => Part;
+
+/** The parts of a service that hold its work. */
+export interface ServiceParts extends RuntimeContext {
+  readonly policy: RetryPolicy;
+  readonly relay: Relay;
+  readonly consumers: readonly RunningConsumer[];
+  readonly timers: Timers | undefined;
+  readonly queueTables: readonly QueueTable[];
+  readonly parts: readonly Part[];
+}

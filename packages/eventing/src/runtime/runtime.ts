@@ -1,6 +1,6 @@
 import { type ConsumerInput, definitionOf } from '../consumers/consumer-input.js';
 import { Timers, type TimersOptions } from '../consumers/event-sourced-timers.js';
-import { type NextDue, RunningConsumer } from '../consumers/running-consumer.js';
+import { RunningConsumer } from '../consumers/running-consumer.js';
 import type { ConsumerContext } from '../consumers/sources.js';
 import { withDeadline } from '../core/background.js';
 import { batched } from '../core/collections.js';
@@ -14,14 +14,13 @@ import { type Expiry, Retention } from '../outbox/retention.js';
 import { type Sample, Sampler } from '../postgres/samples.js';
 import { type Wakeup, Wakeups, type WakeupsOptions } from '../postgres/wakeups.js';
 import { ClaimLoop } from '../queue/claim-loop.js';
-import { countWaiting, hasOpenJobs, queueTables, readMsUntilDue, readWaitingMs } from '../queue/counts.js';
+import { countWaiting, queueTables, readWaitingMs } from '../queue/counts.js';
 import type { QueueTable } from '../queue/table.js';
-import { LocalBus } from '../transports/in-process/local-bus.js';
 import type { PostgresBus } from '../transports/postgres/bus.js';
 import { type ConsumerSettings, refreshSettings, storeSettings } from './consumer-settings.js';
 import { expiriesOfService } from './expiries.js';
 import { readGauges } from './gauges.js';
-import { hasPendingEvents, lookAtNamespace, type Quiet, untilQuiet } from './idle.js';
+import { PendingWork } from './idle.js';
 import { MissingConsumers } from './missing-consumers.js';
 import type { Feature, Part } from './parts.js';
 import { Precedence, type PrecedenceOptions } from './precedence.js';
@@ -65,9 +64,6 @@ export interface RuntimeOptions {
 
 const longestLookMs = 3_000;
 
-/** Running services of this process without a broker. */
-const local = new Set<Runtime>();
-
 /** Runs the background work of a service and of its features, for `createEventing` and for the shop. Call `attach` and `register`, then `start`. */
 export class Runtime {
   readonly relay: Relay;
@@ -85,7 +81,7 @@ export class Runtime {
   private readonly reporter: ProblemReporter | undefined;
   private readonly wakeups: Wakeups | undefined;
   private readonly unrouted: Reading;
-  private commits = 0;
+  private readonly pendingWork: PendingWork;
   private isRunning = false;
   private removeGauges: (() => void) | undefined;
 
@@ -102,7 +98,6 @@ export class Runtime {
     };
     const errorsOf = (part: Parameters<RuntimeOptions['onError']>[1]) => (error: unknown) => options.onError(error, part);
     this.log = log;
-    log.onCommit(() => (this.commits += 1));
     this.wakeups =
       options.listen && new Wakeups({ ...options.listen, service, onWakeup: this.wake, onError: errorsOf('timers') });
     if (options.consumers.length > 0) this.wakeups?.listen('work');
@@ -123,7 +118,8 @@ export class Runtime {
     };
     const loop = new ClaimLoop(log.database, onPollError, () => !this.precedence.isYielding);
     this.loop = loop;
-    const added = features.map((feature) => feature({ log, namespace, bus, tables, loop, offsetMs, instanceId: this.relay.id }));
+    const context = { log, namespace, bus, tables, loop, offsetMs, instanceId: this.relay.id };
+    const added = features.map((feature) => feature(context));
     this.queueTables = [...queueTables, ...added.flatMap((part) => part.queueTables ?? [])];
     const shared = {
       log,
@@ -218,6 +214,9 @@ export class Runtime {
       ...(this.timers ? [this.timers] : []),
     ];
     this.sampler = new Sampler({ log, read: () => this.readSamples(), onError: errorsOf('samples') });
+    const { relay, consumers, timers, parts } = this;
+    const serviceParts = { ...context, policy, relay, consumers, timers, parts, queueTables: this.queueTables };
+    this.pendingWork = new PendingWork(serviceParts);
     this.unrouted = counterOf('ordermill_unrouted_events_total', { service });
   }
 
@@ -225,9 +224,8 @@ export class Runtime {
     return this.log.database;
   }
 
-  /** Grows whenever work has been done. */
   get revision(): number {
-    return this.consumers.reduce((sum, { revision }) => sum + revision, this.commits);
+    return this.pendingWork.revision;
   }
 
   /** Whether events can arrive. */
@@ -263,12 +261,12 @@ export class Runtime {
     for (const part of [this.relay, ...this.parts, this.sampler, this.presence, this.reporter, ...this.consumers])
       part?.start?.();
     this.isRunning = true;
-    if (this.options.bus instanceof LocalBus) local.add(this);
+    this.pendingWork.start();
   }
 
   /** Finishes the messages and timers in progress, and publishes what their handlers have committed. */
   async drain(): Promise<void> {
-    local.delete(this);
+    this.pendingWork.stop();
     this.isRunning = false;
     this.removeGauges?.();
     this.reporter?.stop();
@@ -312,38 +310,16 @@ export class Runtime {
     return [...this.problems(), ...missing];
   }
 
-  /** Resolves when no work is left: in the services of this process without a broker, or in those that share its tables. */
-  async idle(): Promise<void> {
-    const { bus, tables, namespace } = this.options;
-    await untilQuiet(async () => {
-      if (local.has(this)) return this.lookAtProcess();
-      if (bus === tables && this.isRunning) return lookAtNamespace(this.log.database, namespace, this.hasNoStoredWork);
-      throw new Error(
-        "idle() needs a service that runs without a broker: call start() first, and leave out `broker` or set it to 'postgres'",
-      );
-    });
+  idle(): Promise<void> {
+    return this.pendingWork.idle();
   }
 
-  /** For `advance`: whether events of this service are on their way, and when its consumers have work. */
-  async lookAhead(): Promise<{ readonly isPublishing: boolean; readonly consumers: readonly NextDue[] }> {
-    const isPublishing = await hasPendingEvents(this.log.database, this.log.service);
-    if (isPublishing) this.relay.wake();
-    const looks = this.consumers.map((consumer) => consumer.lookAhead());
-    if (this.timers) looks.push(this.lookAheadOfTimers(this.timers));
-    return { isPublishing, consumers: await Promise.all(looks) };
+  lookAhead(): ReturnType<PendingWork['lookAhead']> {
+    return this.pendingWork.lookAhead();
   }
 
-  /** Whether this service has work that is running, is due, or will be retried without an operator. */
-  async hasOpenWork(): Promise<boolean> {
-    const consumers = this.consumers.map(({ definition }) => definition.name);
-    return !(await this.hasNoStoredWork(this.log.service, consumers));
-  }
-
-  private async lookAheadOfTimers({ store, options: { table } }: Timers): Promise<NextDue> {
-    const { database, service } = this.log;
-    const readers = [{ table, reader: store.reader.bind(store) }];
-    const dueMs = await readMsUntilDue(database, service, readers, this.options.policy.delays.length);
-    return { consumer: `${service} timers`, isBusy: false, limitedMs: 0, dueMs };
+  hasOpenWork(): Promise<boolean> {
+    return this.pendingWork.hasOpenWork();
   }
 
   /** Called when the relay has filled these consumers' tables. Other instances need a wake-up too, because they may have free slots. */
@@ -369,13 +345,6 @@ export class Runtime {
     if (kind === 'timers' && name === this.log.service) this.timers?.expectSet(due);
   };
 
-  /** Rejects when an event cannot be published. */
-  private readonly hasNoStoredWork = async (service: string, consumers: readonly string[]): Promise<boolean> => {
-    const { database } = this.log;
-    if (await hasPendingEvents(database, service)) return false;
-    return !(await hasOpenJobs(database, this.queueTables, consumers, this.options.policy.delays.length));
-  };
-
   private get settings(): readonly ConsumerSettings[] {
     const { consumers, namespace, inboxMs } = this.options;
     return consumers.map(({ name, patterns, policy: { delays }, ordered = false, exchange, resultsMs = 0 }) => {
@@ -385,20 +354,6 @@ export class Runtime {
 
   private find(name: string): RunningConsumer | undefined {
     return this.consumers.find(({ definition }) => definition.name === name);
-  }
-
-  private async lookAtProcess(): Promise<Quiet> {
-    // Another test may have closed the client of a service that it did not stop.
-    const states = await Promise.all(
-      [...local].map((other) => (other === this ? this.isIdle() : other.isIdle().catch(() => true))),
-    );
-    return { isIdle: states.every(Boolean), revision: `${[...local].reduce((sum, runtime) => sum + runtime.revision, 0)}` };
-  }
-
-  private async isIdle(): Promise<boolean> {
-    // Store the retries of paused consumers, or their events would count as pending until the delay has passed.
-    for (const consumer of this.consumers) if (consumer.engine.backpressure.pause.isPaused) await consumer.storeRetries();
-    return !(await this.hasOpenWork()) && this.consumers.every(({ isIdle }) => isIdle);
   }
 
   private async readSamples(): Promise<readonly Sample[]> {
