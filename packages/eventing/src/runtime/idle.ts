@@ -40,7 +40,7 @@ export class PendingWork {
 
   /** Grows whenever work has been done. */
   get revision(): number {
-    return this.service.consumers.reduce((sum, { revision }) => sum + revision, this.commits);
+    return this.service.consumers.reduce((sum, { counts }) => sum + counts.attempts, this.commits);
   }
 
   start(): void {

@@ -1,6 +1,7 @@
 import type { Queryable } from '../core/database-client.js';
 import type { Problem } from '../core/ports.js';
 import { isAlive } from '../postgres/instances.js';
+import type { Monitor } from './monitor.js';
 
 // Some problems are known only to the instance that has them, and the console talks to no instance. So each instance stores them in its row of
 // eventing.instances, where they expire with the row. They are kept in `schedules`, under a key that no consumer can have as its name.
@@ -15,10 +16,7 @@ const maxMessageLength = 2_000;
 interface ProblemReporterOptions {
   readonly database: Queryable;
   readonly instanceId: string;
-  /** Asks no server, so that a healthy instance sends no statement. */
-  readonly problems: () => readonly Problem[];
-  /** Updates what `problems` knows of waiting work. Never rejects. */
-  readonly lookForBacklog: () => Promise<unknown>;
+  readonly monitor: Monitor;
 }
 
 /** Keeps the problems of this instance in the database. */
@@ -44,8 +42,8 @@ export class ProblemReporter {
     if (this.isChecking || !this.isOutdated()) return;
     this.isChecking = true;
     try {
-      await this.options.lookForBacklog();
-      await this.store(this.options.problems());
+      await this.options.monitor.lookForBacklog();
+      await this.store(this.options.monitor.problems());
     } catch {
       // The heartbeat reports that the database is unavailable. The next attempt waits, so that an outage gets few statements.
       this.stored = { codes: 'unknown', at: performance.now() };
@@ -54,9 +52,10 @@ export class ProblemReporter {
     }
   }
 
+  /** Asks no server, so that a healthy instance sends no statement. */
   private isOutdated(): boolean {
     const now = performance.now();
-    const codes = codesOf(this.options.problems());
+    const codes = codesOf(this.options.monitor.problems());
     if (codes === '') this.healthyAt = now;
     const isOld = now - this.stored.at >= milliseconds.refresh;
     if (this.stored.codes === 'unknown') return isOld;

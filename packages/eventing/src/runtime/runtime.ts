@@ -1,9 +1,9 @@
+import { ConsumerCounts } from '../consumers/consumer-counts.js';
 import { type ConsumerInput, definitionOf } from '../consumers/consumer-input.js';
 import { Timers, type TimersOptions } from '../consumers/event-sourced-timers.js';
 import { RunningConsumer } from '../consumers/running-consumer.js';
 import type { ConsumerContext } from '../consumers/sources.js';
 import { withDeadline } from '../core/background.js';
-import { batched } from '../core/collections.js';
 import { type Queryable, withDeadlines } from '../core/database-client.js';
 import type { CloudEvent } from '../core/event.js';
 import { addGauges, counterOf, exportMetrics, type Reading } from '../core/metrics.js';
@@ -11,17 +11,16 @@ import type { EventBus, Failed, Problem, RetryPolicy } from '../core/ports.js';
 import type { ServiceLog, Written } from '../outbox/log.js';
 import { Relay } from '../outbox/relay.js';
 import { type Expiry, Retention } from '../outbox/retention.js';
-import { type Sample, Sampler } from '../postgres/samples.js';
+import { Sampler } from '../postgres/samples.js';
 import { type Wakeup, Wakeups, type WakeupsOptions } from '../postgres/wakeups.js';
 import { ClaimLoop } from '../queue/claim-loop.js';
-import { countWaiting, queueTables, readWaitingMs } from '../queue/counts.js';
+import { queueTables } from '../queue/counts.js';
 import type { QueueTable } from '../queue/table.js';
 import type { PostgresBus } from '../transports/postgres/bus.js';
 import { type ConsumerSettings, refreshSettings, storeSettings } from './consumer-settings.js';
 import { expiriesOfService } from './expiries.js';
-import { readGauges } from './gauges.js';
 import { PendingWork } from './idle.js';
-import { MissingConsumers } from './missing-consumers.js';
+import { Monitor } from './monitor.js';
 import type { Feature, Part } from './parts.js';
 import { Precedence, type PrecedenceOptions } from './precedence.js';
 import { Presence, type PresenceOptions } from './presence.js';
@@ -62,8 +61,6 @@ export interface RuntimeOptions {
   readonly onError: (error: unknown, part: 'relay' | 'consumer' | 'timers' | 'retention' | 'samples', consumer?: string) => void;
 }
 
-const longestLookMs = 3_000;
-
 /** Runs the background work of a service and of its features, for `createEventing` and for the shop. Call `attach` and `register`, then `start`. */
 export class Runtime {
   readonly relay: Relay;
@@ -75,7 +72,7 @@ export class Runtime {
   private readonly consumers: readonly RunningConsumer[];
   private readonly timers: Timers | undefined;
   private readonly sampler: Sampler;
-  private readonly missing: MissingConsumers;
+  private readonly monitor: Monitor;
   private readonly presence: Presence | undefined;
   private readonly precedence: Precedence;
   private readonly reporter: ProblemReporter | undefined;
@@ -121,6 +118,7 @@ export class Runtime {
     const context = { log, namespace, bus, tables, loop, offsetMs, instanceId: this.relay.id };
     const added = features.map((feature) => feature(context));
     this.queueTables = [...queueTables, ...added.flatMap((part) => part.queueTables ?? [])];
+    this.sampler = new Sampler({ log, read: () => this.monitor.readSamples(), onError: errorsOf('samples') });
     const shared = {
       log,
       namespace,
@@ -129,19 +127,13 @@ export class Runtime {
       isFilled: tables !== undefined,
       offsetMs,
       extend: (consumer: ConsumerContext) => added.flatMap((part) => part.extend?.(consumer) ?? []),
-      countWaiting: batched((consumers: readonly string[]) => countWaiting(log.database, consumers)),
-      readWaitingMs: batched((consumers: readonly string[]) => readWaitingMs(log.database, this.queueTables, consumers)),
       onTimerFailure: options.onTimerFailure,
     };
     this.consumers = options.consumers.map(definitionOf).map((definition) => {
-      const onFailure = (outcome: Failed, event: CloudEvent | undefined): void => {
-        this.sampler.count(definition.name, 'failed');
-        if (outcome.type === 'park') this.sampler.count(definition.name, 'deadLetters');
-        options.onFailure(outcome, event, definition.name);
-      };
+      const counts = new ConsumerCounts(service, definition.name, this.sampler, options.onFailure);
       const queueId = (): string | undefined => this.presence?.queues.get(definition.name);
       const onError = (error: unknown): void => options.onError(error, 'consumer', definition.name);
-      return new RunningConsumer(definition, { ...shared, queueId, onFailure, onError });
+      return new RunningConsumer(definition, counts, { ...shared, queueId, onError });
     });
     if (tables) tables.onCopied = (names, hasWokenOthers) => this.expect(names, hasWokenOthers);
     if (tables) tables.wakeOthers = this.wakeups?.ofQueues;
@@ -164,23 +156,16 @@ export class Runtime {
         isBound,
         listInFlight: () =>
           new Map(
-            this.consumers.flatMap(({ definition, inFlightIds: ids, returned }) =>
-              ids ? [[definition.name, { ids, returned }]] : [],
-            ),
+            this.consumers.flatMap(({ definition, receiver }) => {
+              const ids = receiver?.inFlightIds;
+              return ids ? [[definition.name, { ids, returned: receiver.returned }]] : [];
+            }),
           ),
         onHeartbeat: async () => {
           if (await mayPublish()) await refreshSettings(log.database, this.relay.id, this.settings);
           await Promise.all(this.parts.map(async (part) => part.onHeartbeat?.()));
         },
         onError: errorsOf('samples'),
-      });
-    this.reporter =
-      options.presence &&
-      new ProblemReporter({
-        database: log.database,
-        instanceId: this.relay.id,
-        problems: () => this.problems(),
-        lookForBacklog: () => Promise.all(this.consumers.map((consumer) => consumer.lookForBacklog())),
       });
     const isPaused = (): boolean => this.find(service)?.engine.backpressure.pause.isPaused === true;
     this.timers =
@@ -195,8 +180,6 @@ export class Runtime {
         onFailure: options.onTimerFailure,
         onError: errorsOf('timers'),
       });
-    const names = options.consumers.flatMap(({ name, patterns }) => (patterns.length > 0 ? name : []));
-    this.missing = new MissingConsumers(log, namespace, names, bus);
     const others = [...options.expiries, ...added.flatMap((part) => part.expiries ?? []), ...expiriesOfService(service, inboxMs)];
     this.parts = [
       ...added,
@@ -213,9 +196,10 @@ export class Runtime {
       new Retention({ log, inboxMs, others, onError: errorsOf('retention') }),
       ...(this.timers ? [this.timers] : []),
     ];
-    this.sampler = new Sampler({ log, read: () => this.readSamples(), onError: errorsOf('samples') });
     const { relay, consumers, timers, parts } = this;
     const serviceParts = { ...context, policy, relay, consumers, timers, parts, queueTables: this.queueTables };
+    this.monitor = new Monitor(serviceParts, this.presence);
+    this.reporter = this.presence && new ProblemReporter({ database: log.database, instanceId: relay.id, monitor: this.monitor });
     this.pendingWork = new PendingWork(serviceParts);
     this.unrouted = counterOf('ordermill_unrouted_events_total', { service });
   }
@@ -235,7 +219,7 @@ export class Runtime {
 
   /** Why a consumer cannot attach until an operator acts. */
   get refusal(): Error | undefined {
-    return this.consumers.find(({ refusal }) => refusal)?.refusal;
+    return this.consumers.find(({ receiver }) => receiver?.refusal)?.receiver?.refusal;
   }
 
   /** Stores the settings of features, and lists the consumers for operators. */
@@ -249,9 +233,7 @@ export class Runtime {
   /** Starts to receive messages. */
   async attach(): Promise<void> {
     exportMetrics();
-    const { log, relay, consumers, parts } = this;
-    const measured = { log, relay, consumers, parts, policy: this.options.policy, findProblems: () => this.findProblems() };
-    this.removeGauges ??= addGauges(() => readGauges(measured));
+    this.removeGauges ??= addGauges(() => this.monitor.readGauges());
     if (this.presence) await Promise.all([this.presence.begin(), this.wakeups?.start()]);
     await Promise.all(this.consumers.map((consumer) => consumer.attach()));
   }
@@ -291,23 +273,12 @@ export class Runtime {
     this.sampler.count(this.log.service, 'unrouted');
   }
 
-  /** The problems that this process knows without asking a server. */
   problems(): readonly Problem[] {
-    const consumers = this.consumers.flatMap((consumer) => consumer.problems());
-    return [
-      ...(this.options.bus.problems?.() ?? []),
-      ...consumers,
-      ...this.loop.problems(),
-      ...this.relay.problems(),
-      ...(this.presence?.problems ?? []),
-    ];
+    return this.monitor.problems();
   }
 
-  /** Like `problems`, but first looks for work that is waiting elsewhere. `readStoredStatus` finds the remaining problems. Never rejects. */
-  async findProblems(): Promise<readonly Problem[]> {
-    const looking = Promise.all([this.missing.problems().catch(() => []), ...this.consumers.map((one) => one.lookForBacklog())]);
-    const [missing] = await withDeadline(looking, longestLookMs, () => [[]] as const);
-    return [...this.problems(), ...missing];
+  findProblems(): Promise<readonly Problem[]> {
+    return this.monitor.findProblems();
   }
 
   idle(): Promise<void> {
@@ -354,18 +325,5 @@ export class Runtime {
 
   private find(name: string): RunningConsumer | undefined {
     return this.consumers.find(({ definition }) => definition.name === name);
-  }
-
-  private async readSamples(): Promise<readonly Sample[]> {
-    exportMetrics();
-    const { service } = this.log;
-    const counts = this.consumers.map(async (consumer) => [consumer.definition.name, await consumer.waiting()] as const);
-    const waiting = new Map([[service, null], ...(await Promise.all(counts))]);
-    const { pending, lagSeconds } = await this.relay.status();
-    return [...waiting].map(([consumer, count]) => ({
-      consumer,
-      waiting: count,
-      ...(consumer === service ? { pending, lagSeconds } : { pending: 0, lagSeconds: 0 }),
-    }));
   }
 }

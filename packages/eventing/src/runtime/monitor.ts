@@ -1,0 +1,155 @@
+import type { RunningConsumer } from '../consumers/running-consumer.js';
+import { withDeadline } from '../core/background.js';
+import { batched, groupBy } from '../core/collections.js';
+import { exportMetrics, type GaugeName, type Labels, type Reading } from '../core/metrics.js';
+import type { Problem } from '../core/ports.js';
+import type { Sample } from '../postgres/samples.js';
+import { countQueues, countWaiting, readWaitingMs } from '../queue/counts.js';
+import { MissingConsumers } from './missing-consumers.js';
+import type { ServiceParts } from './parts.js';
+import type { Presence } from './presence.js';
+import { readStoredStatus } from './status.js';
+
+const milliseconds = { broker: 1_000, count: 1_500, look: 3_000 };
+
+/** Finds the problems of a running service and counts its waiting work, for `status()`, the metrics and the console. */
+export class Monitor {
+  private readonly missing: MissingConsumers;
+  private readonly lastInQueue = new Map<RunningConsumer, number>();
+  // These two are batched, so that the consumers of a service share one statement.
+  private readonly countStored = batched((names: readonly string[]) => countWaiting(this.service.log.database, names));
+  private readonly readWaitingMs = batched((names: readonly string[]) =>
+    readWaitingMs(this.service.log.database, this.service.queueTables, names),
+  );
+
+  constructor(
+    private readonly service: ServiceParts,
+    private readonly presence: Presence | undefined,
+  ) {
+    const names = service.consumers.filter(({ hasHandlers }) => hasHandlers).map(({ definition }) => definition.name);
+    this.missing = new MissingConsumers(service.log, service.namespace, names, service.bus);
+  }
+
+  /** The problems that this process knows without asking a server. */
+  problems(): readonly Problem[] {
+    const { bus, consumers, loop, relay } = this.service;
+    const ofConsumers = consumers.flatMap(problemsOf);
+    const ofPresence = this.presence?.problems ?? [];
+    return [...(bus.problems?.() ?? []), ...ofConsumers, ...loop.problems(), ...relay.problems(), ...ofPresence];
+  }
+
+  /** Like `problems`, but first looks for work that is waiting elsewhere. `readStoredStatus` finds the remaining problems. Never rejects. */
+  async findProblems(): Promise<readonly Problem[]> {
+    const looking = Promise.all([this.missing.problems().catch(() => []), this.lookForBacklog()]);
+    const [missing] = await withDeadline(looking, milliseconds.look, () => [[]] as const);
+    return [...this.problems(), ...missing];
+  }
+
+  /** Tells each watchdog about work that is waiting in a queue or table but is not reaching this instance. Never rejects. */
+  async lookForBacklog(): Promise<void> {
+    const consumers = this.service.consumers.filter(({ hasHandlers }) => hasHandlers);
+    await Promise.all(consumers.map((consumer) => this.lookForBacklogOf(consumer)));
+  }
+
+  async readSamples(): Promise<readonly Sample[]> {
+    exportMetrics();
+    const { log, consumers, relay } = this.service;
+    const counts = consumers.map(async (consumer) => [consumer.definition.name, await this.countWaiting(consumer)] as const);
+    const waiting = new Map([[log.service, null], ...(await Promise.all(counts))]);
+    const { pending, lagSeconds } = await relay.status();
+    return [...waiting].map(([consumer, count]) => ({
+      consumer,
+      waiting: count,
+      ...(consumer === log.service ? { pending, lagSeconds } : { pending: 0, lagSeconds: 0 }),
+    }));
+  }
+
+  /**
+   * Reads the gauges of a service, with a number of statements that does not depend on the number of consumers. Values that need an
+   * unavailable database or broker are left out, and alerts detect the missing series.
+   */
+  async readGauges(): Promise<readonly Reading[]> {
+    const { log, policy, relay, consumers, parts } = this.service;
+    const { database, service } = log;
+    const readings: Reading[] = [];
+    const add = (name: GaugeName, value: number | boolean | null | undefined, labels: Labels = { service }): void => {
+      if (value !== null && value !== undefined) readings.push({ name, labels, value: Number(value) });
+    };
+    const labelsOf = (consumer: string): Labels => (consumer === service ? { service } : { service, consumer });
+    const [stored, own] = await Promise.all([readStoredStatus(log, policy), this.findProblems()]);
+    const unlessDown = async <Result>(read: () => Promise<Result>): Promise<Result | undefined> =>
+      stored.relay && withDeadline(read(), milliseconds.count, () => undefined).catch(() => undefined);
+    const names = consumers.map(({ definition }) => definition.name);
+    const [leadership, counts, ofParts, waiting] = await Promise.all([
+      unlessDown(() => relay.status()),
+      unlessDown(() => countQueues(database, names)),
+      Promise.all(parts.map((part) => unlessDown(async () => part.readGauges?.(labelsOf)))),
+      Promise.all(consumers.map((consumer) => this.countWaiting(consumer))),
+    ]);
+
+    add('ordermill_relay_lag_seconds', stored.relay?.lagSeconds);
+    add('ordermill_relay_pending_events', stored.relay?.pending);
+    add('ordermill_relay_leading', leadership?.isLeader);
+    add('ordermill_timers_late_seconds', stored.timers?.lateSeconds);
+    add('ordermill_timers_failing', stored.timers?.failing);
+    for (const [code, { length }] of groupBy([...stored.problems, ...own], (problem) => problem.code))
+      add('ordermill_problems', length, { service, code });
+    for (const consumer of new Set([...names, ...(stored.paused ?? [])]))
+      add('ordermill_consumer_paused', stored.paused?.includes(consumer), labelsOf(consumer));
+    consumers.forEach(({ attached, definition }, index) => {
+      const labels = labelsOf(definition.name);
+      const count = counts?.[index];
+      add('ordermill_consumer_attached', attached, labels);
+      add('ordermill_queue_messages', waiting[index], labels);
+      add('ordermill_queue_retrying_messages', count?.retrying, labels);
+      add('ordermill_queue_postponed_messages', count?.postponed, labels);
+      if (!definition.ordered) return;
+      add('ordermill_held_subjects', count?.heldSubjects, labels);
+      add('ordermill_held_events', count?.heldEvents, labels);
+    });
+    return [...readings, ...ofParts.flatMap((ofPart) => ofPart ?? [])];
+  }
+
+  private async lookForBacklogOf(consumer: RunningConsumer): Promise<void> {
+    const [waitingMs] = await Promise.all([
+      this.readWaitingMs(consumer.definition.name).catch(() => undefined),
+      withDeadline(this.countInQueue(consumer), milliseconds.broker, () => undefined).catch(() => undefined),
+    ]);
+    // In lanes, a due job may be waiting for its group's limits.
+    for (const { table, createStore } of consumer.readers.keys())
+      if (!createStore) consumer.engine.watchdog.sawBacklog(table.kind, waitingMs?.[table.kind] ?? undefined);
+  }
+
+  /** Counts the messages that wait for a slot. Resolves with null when the broker or the database does not answer within a second. */
+  private countWaiting(consumer: RunningConsumer): Promise<number | null> {
+    const counts = Promise.all([this.countInQueue(consumer), this.countStored(consumer.definition.name)]);
+    const sum = counts.then(([inQueue, stored]) => inQueue + stored);
+    return withDeadline(sum, milliseconds.broker, () => null).catch(() => null);
+  }
+
+  /** A shrinking queue is not a backlog, because another instance is reading it. */
+  private async countInQueue(consumer: RunningConsumer): Promise<number> {
+    const count = (await consumer.bus?.waiting(consumer.definition.name)) ?? 0;
+    const isBacklog = count > 0 && count >= (this.lastInQueue.get(consumer) ?? 0);
+    consumer.engine.watchdog.sawBacklog('queue', isBacklog ? 0 : undefined);
+    this.lastInQueue.set(consumer, count);
+    return count;
+  }
+}
+
+const problemsOf = ({ definition: { name }, engine, receiver, readers, attached }: RunningConsumer): readonly Problem[] => {
+  const { watchdog, backpressure } = engine;
+  const detached = watchdog.isSuspended
+    ? watchdog.suspension
+    : (receiver?.refusal?.message ?? `${name} is not connected to its queue, and receives no events.`);
+  const heldBack = `${name} is not taking work in this instance, because an event that was running during a crash has to run alone to find out whether it caused the crash. Other instances continue.`;
+  // The receiver and the readers can all report refused copies. The receiver comes first, because it also stores the readers' dead
+  // letters and its message names the queue.
+  const refusals = [receiver, ...readers.values()].map((reader) => reader?.problems?.() ?? []);
+  return [
+    ...(attached ? [] : [{ code: 'consumer_detached', message: detached }]),
+    ...(backpressure.isHeldBack ? [{ code: 'crash_isolation', message: heldBack }] : []),
+    ...(refusals.find((found) => found.length > 0) ?? []),
+    ...engine.problems(),
+  ];
+};
