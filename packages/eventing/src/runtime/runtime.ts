@@ -2,7 +2,6 @@ import { ConsumerCounts } from '../consumers/consumer-counts.js';
 import { type ConsumerInput, definitionOf } from '../consumers/consumer-input.js';
 import { Timers, type TimersOptions } from '../consumers/event-sourced-timers.js';
 import { RunningConsumer } from '../consumers/running-consumer.js';
-import type { ConsumerContext } from '../consumers/sources.js';
 import { withDeadline } from '../core/background.js';
 import { type Queryable, withDeadlines } from '../core/database-client.js';
 import type { CloudEvent } from '../core/event.js';
@@ -20,8 +19,9 @@ import type { PostgresBus } from '../transports/postgres/bus.js';
 import { type ConsumerSettings, refreshSettings, storeSettings } from './consumer-settings.js';
 import { expiriesOfService } from './expiries.js';
 import { PendingWork } from './idle.js';
+import type { ConsumerMessages } from './in-flight.js';
 import { Monitor } from './monitor.js';
-import type { Feature, Part } from './parts.js';
+import type { Feature, Part, RuntimeContext, ServiceParts } from './parts.js';
 import { Precedence, type PrecedenceOptions } from './precedence.js';
 import { Presence, type PresenceOptions } from './presence.js';
 import { ProblemReporter } from './problem-reporter.js';
@@ -68,144 +68,55 @@ export class Runtime {
   /** Every table in which work of this service can wait. */
   readonly queueTables: readonly QueueTable[];
   readonly parts: readonly Part[];
-  private readonly log: ServiceLog;
+  private readonly options: RuntimeOptions;
+  private readonly precedence: Precedence;
+  private readonly wakeups: Wakeups | undefined;
+  private readonly sampler: Sampler;
   private readonly consumers: readonly RunningConsumer[];
   private readonly timers: Timers | undefined;
-  private readonly sampler: Sampler;
-  private readonly monitor: Monitor;
   private readonly presence: Presence | undefined;
-  private readonly precedence: Precedence;
+  private readonly monitor: Monitor;
   private readonly reporter: ProblemReporter | undefined;
-  private readonly wakeups: Wakeups | undefined;
-  private readonly unrouted: Reading;
   private readonly pendingWork: PendingWork;
+  private readonly unrouted: Reading;
   private isRunning = false;
   private removeGauges: (() => void) | undefined;
 
-  constructor(
-    private readonly options: RuntimeOptions,
-    features: readonly Feature[] = [],
-  ) {
-    const { bus, tables, namespace, policy, inboxMs, offsetMs = (): number => 0 } = options;
-    const { service, database } = options.log;
-    const log: ServiceLog = {
-      service,
-      database: withDeadlines(database),
-      onCommit: (listener) => options.log.onCommit(listener),
-    };
-    const errorsOf = (part: Parameters<RuntimeOptions['onError']>[1]) => (error: unknown) => options.onError(error, part);
-    this.log = log;
-    this.wakeups =
-      options.listen && new Wakeups({ ...options.listen, service, onWakeup: this.wake, onError: errorsOf('timers') });
-    if (options.consumers.length > 0) this.wakeups?.listen('work');
+  /** Where two parts need each other, the earlier part gets a function that reaches the later part. */
+  constructor(given: RuntimeOptions, features: readonly Feature[] = []) {
+    const options = { ...given, log: withStatementDeadlines(given.log) };
+    const { log, namespace, bus, tables, policy, offsetMs = (): number => 0 } = options;
+    this.options = options;
     log.onCommit((written) => this.announce(written));
+
     this.precedence = new Precedence(log, options.precedence);
-    const { mayPublish } = this.precedence;
-    this.relay = new Relay({
-      log,
-      bus,
-      tables,
-      mayPublish,
-      onLead: () => this.wakeups?.listen('log'),
-      onError: errorsOf('relay'),
-    });
-    const onPollError = (error: unknown): void => {
-      for (const { engine } of this.consumers) engine.watchdog.note(error);
-      options.onError(error, 'timers');
-    };
-    const loop = new ClaimLoop(log.database, onPollError, () => !this.precedence.isYielding);
-    this.loop = loop;
-    const context = { log, namespace, bus, tables, loop, offsetMs, instanceId: this.relay.id };
+    this.wakeups = createWakeups(options, (wakeup) => this.wake(wakeup));
+    this.relay = createRelay(options, this.precedence, this.wakeups);
+    this.loop = createLoop(options, this.precedence, () => this.consumers);
+    this.sampler = new Sampler({ log, read: () => this.monitor.readSamples(), onError: errorsOf(options, 'samples') });
+
+    const context = { log, namespace, bus, tables, loop: this.loop, offsetMs, instanceId: this.relay.id };
     const added = features.map((feature) => feature(context));
     this.queueTables = [...queueTables, ...added.flatMap((part) => part.queueTables ?? [])];
-    this.sampler = new Sampler({ log, read: () => this.monitor.readSamples(), onError: errorsOf('samples') });
-    const shared = {
-      log,
-      namespace,
-      bus: bus === tables ? undefined : bus,
-      loop,
-      isFilled: tables !== undefined,
-      offsetMs,
-      extend: (consumer: ConsumerContext) => added.flatMap((part) => part.extend?.(consumer) ?? []),
-      onTimerFailure: options.onTimerFailure,
-    };
-    this.consumers = options.consumers.map(definitionOf).map((definition) => {
-      const counts = new ConsumerCounts(service, definition.name, this.sampler, options.onFailure);
-      const queueId = (): string | undefined => this.presence?.queues.get(definition.name);
-      const onError = (error: unknown): void => options.onError(error, 'consumer', definition.name);
-      return new RunningConsumer(definition, counts, { ...shared, queueId, onError });
-    });
+    this.consumers = createConsumers(options, context, added, this.sampler, () => this.presence);
+    this.timers = createTimers(options, context, this.find(log.service));
+    const routes = createRoutes(options, this.precedence, this.consumers);
+    this.parts = [...added, routes, createRetention(options, added), ...(this.timers ? [this.timers] : [])];
+
+    const { relay, consumers, timers, parts } = this;
+    const service = { ...context, policy, relay, consumers, timers, parts, queueTables: this.queueTables };
+    this.presence = createPresence(options, service, this.precedence);
+    this.monitor = new Monitor(service, this.presence);
+    this.reporter = this.presence && new ProblemReporter({ database: log.database, instanceId: relay.id, monitor: this.monitor });
+    this.pendingWork = new PendingWork(service);
+    this.unrouted = counterOf('ordermill_unrouted_events_total', { service: log.service });
+
     if (tables) tables.onCopied = (names, hasWokenOthers) => this.expect(names, hasWokenOthers);
     if (tables) tables.wakeOthers = this.wakeups?.ofQueues;
-    const isBound = (): boolean => this.attached && bus.connected;
-    this.presence =
-      options.presence &&
-      new Presence({
-        ...options.presence,
-        log,
-        namespace,
-        id: this.relay.id,
-        reach: options.precedence?.reach,
-        consumers: this.consumers.map(({ definition: { name, patterns, ordered, exchange } }) => ({
-          consumer: name,
-          patterns,
-          ordered,
-          exchange,
-          schedules: added.flatMap((part) => part.namesOf?.(name) ?? []),
-        })),
-        isBound,
-        listInFlight: () =>
-          new Map(
-            this.consumers.flatMap(({ definition, receiver }) => {
-              const ids = receiver?.inFlightIds;
-              return ids ? [[definition.name, { ids, returned: receiver.returned }]] : [];
-            }),
-          ),
-        onHeartbeat: async () => {
-          if (await mayPublish()) await refreshSettings(log.database, this.relay.id, this.settings);
-          await Promise.all(this.parts.map(async (part) => part.onHeartbeat?.()));
-        },
-        onError: errorsOf('samples'),
-      });
-    const isPaused = (): boolean => this.find(service)?.engine.backpressure.pause.isPaused === true;
-    this.timers =
-      options.timers &&
-      new Timers({
-        ...options.timers,
-        log,
-        loop,
-        policy,
-        offsetMs,
-        isPaused,
-        onFailure: options.onTimerFailure,
-        onError: errorsOf('timers'),
-      });
-    const others = [...options.expiries, ...added.flatMap((part) => part.expiries ?? []), ...expiriesOfService(service, inboxMs)];
-    this.parts = [
-      ...added,
-      new Routes({
-        log,
-        namespace,
-        bus,
-        hasEncode: options.encode !== undefined,
-        consumers: this.consumers.map(({ definition }) => definition),
-        isBound,
-        isYielding: () => this.precedence.isYielding,
-        onError: errorsOf('samples'),
-      }),
-      new Retention({ log, inboxMs, others, onError: errorsOf('retention') }),
-      ...(this.timers ? [this.timers] : []),
-    ];
-    const { relay, consumers, timers, parts } = this;
-    const serviceParts = { ...context, policy, relay, consumers, timers, parts, queueTables: this.queueTables };
-    this.monitor = new Monitor(serviceParts, this.presence);
-    this.reporter = this.presence && new ProblemReporter({ database: log.database, instanceId: relay.id, monitor: this.monitor });
-    this.pendingWork = new PendingWork(serviceParts);
-    this.unrouted = counterOf('ordermill_unrouted_events_total', { service });
   }
 
   get database(): Queryable {
-    return this.log.database;
+    return this.options.log.database;
   }
 
   get revision(): number {
@@ -224,10 +135,10 @@ export class Runtime {
 
   /** Stores the settings of features, and lists the consumers for operators. */
   async register(): Promise<void> {
-    const { database, service } = this.log;
+    const { database, service } = this.options.log;
     const mayPublish = await this.precedence.mayPublish();
     await Promise.all(this.parts.map(async (part) => part.register?.()));
-    if (mayPublish) await storeSettings(database, service, this.settings);
+    if (mayPublish) await storeSettings(database, service, settingsOf(this.options));
   }
 
   /** Starts to receive messages. */
@@ -240,10 +151,9 @@ export class Runtime {
 
   /** Starts timers and publishing. */
   start(): void {
-    for (const part of [this.relay, ...this.parts, this.sampler, this.presence, this.reporter, ...this.consumers])
-      part?.start?.();
+    const { relay, parts, sampler, presence, reporter, consumers, pendingWork } = this;
+    for (const part of [relay, ...parts, sampler, presence, reporter, ...consumers, pendingWork]) part?.start?.();
     this.isRunning = true;
-    this.pendingWork.start();
   }
 
   /** Finishes the messages and timers in progress, and publishes what their handlers have committed. */
@@ -252,8 +162,10 @@ export class Runtime {
     this.isRunning = false;
     this.removeGauges?.();
     this.reporter?.stop();
+    // The parts that run handlers drain together, so that none of them takes new work while another is waiting for a handler.
     await Promise.all([...this.parts, ...this.consumers].map(async (part) => part.drain?.()));
     await withDeadline(this.relay.drain(), this.options.longestConfirmMs, () => undefined);
+    // These outlast the relay, which still counts unrouted events, publishes as this instance and wakes other instances.
     await Promise.all([this.sampler.drain(), this.presence?.drain(), this.wakeups?.drain()]);
   }
 
@@ -270,7 +182,7 @@ export class Runtime {
 
   countUnrouted(): void {
     this.unrouted.value += 1;
-    this.sampler.count(this.log.service, 'unrouted');
+    this.sampler.count(this.options.log.service, 'unrouted');
   }
 
   problems(): readonly Problem[] {
@@ -304,26 +216,129 @@ export class Runtime {
 
   /** Tells other instances about a commit. If this instance leads, it only needs a wake-up to learn when an open transaction has ended. */
   private announce({ events, nextTimer, consumer, transactionId }: Written): void {
-    const { service: name } = this.log;
+    const { service: name } = this.options.log;
     if (events.length > 0 && (!this.relay.leads || transactionId !== undefined))
       this.wakeups?.send({ kind: 'log', name, due: 0 }, transactionId);
     if (nextTimer < Infinity) this.wakeups?.send({ kind: 'timers', name: consumer ?? name, due: nextTimer }, transactionId);
   }
 
-  private readonly wake = ({ kind, name, due }: Wakeup): void => {
+  private wake({ kind, name, due }: Wakeup): void {
     if (kind === 'log') return this.relay.wake();
     this.find(name)?.expect(kind, due);
-    if (kind === 'timers' && name === this.log.service) this.timers?.expectSet(due);
-  };
-
-  private get settings(): readonly ConsumerSettings[] {
-    const { consumers, namespace, inboxMs } = this.options;
-    return consumers.map(({ name, patterns, policy: { delays }, ordered = false, exchange, resultsMs = 0 }) => {
-      return { consumer: name, namespace, patterns, delays, ordered, exchange, inboxMs, resultsMs };
-    });
+    if (kind === 'timers' && name === this.options.log.service) this.timers?.expectSet(due);
   }
 
   private find(name: string): RunningConsumer | undefined {
     return this.consumers.find(({ definition }) => definition.name === name);
   }
 }
+
+/** A consumer subscribes to the bus, and passes each message to its handlers. */
+const createConsumers = (
+  options: RuntimeOptions,
+  { bus, tables, ...context }: RuntimeContext,
+  features: readonly Part[],
+  sampler: Sampler,
+  presence: () => Presence | undefined,
+): readonly RunningConsumer[] =>
+  options.consumers.map(definitionOf).map((definition) => {
+    const counts = new ConsumerCounts(context.log.service, definition.name, sampler, options.onFailure);
+    return new RunningConsumer(definition, counts, {
+      ...context,
+      features,
+      bus: bus === tables ? undefined : bus,
+      isFilled: tables !== undefined,
+      queueId: () => presence()?.queues.get(definition.name),
+      onTimerFailure: options.onTimerFailure,
+      onError: (error) => options.onError(error, 'consumer', definition.name),
+    });
+  });
+
+const createWakeups = (options: RuntimeOptions, onWakeup: WakeupsOptions['onWakeup']): Wakeups | undefined => {
+  const { listen, log, consumers } = options;
+  const wakeups = listen && new Wakeups({ ...listen, service: log.service, onWakeup, onError: errorsOf(options, 'timers') });
+  if (consumers.length > 0) wakeups?.listen('work');
+  return wakeups;
+};
+
+const createRelay = (options: RuntimeOptions, { mayPublish }: Precedence, wakeups: Wakeups | undefined): Relay => {
+  const { log, bus, tables } = options;
+  return new Relay({ log, bus, tables, mayPublish, onLead: () => wakeups?.listen('log'), onError: errorsOf(options, 'relay') });
+};
+
+const createLoop = (options: RuntimeOptions, precedence: Precedence, consumers: () => readonly RunningConsumer[]): ClaimLoop => {
+  const onPollError = (error: unknown): void => {
+    for (const { engine } of consumers()) engine.watchdog.note(error);
+    options.onError(error, 'timers');
+  };
+  return new ClaimLoop(options.log.database, onPollError, () => !precedence.isYielding);
+};
+
+/** The timers of an event-sourced service pause together with its default consumer. */
+const createTimers = (options: RuntimeOptions, context: RuntimeContext, consumer?: RunningConsumer): Timers | undefined => {
+  const { timers, policy, onTimerFailure: onFailure } = options;
+  const { log, loop, offsetMs } = context;
+  const isPaused = (): boolean => consumer?.engine.backpressure.pause.isPaused === true;
+  const onError = errorsOf(options, 'timers');
+  return timers && new Timers({ ...timers, log, loop, policy, offsetMs, isPaused, onFailure, onError });
+};
+
+const createRoutes = (options: RuntimeOptions, precedence: Precedence, consumers: readonly RunningConsumer[]): Routes =>
+  new Routes({
+    log: options.log,
+    namespace: options.namespace,
+    bus: options.bus,
+    hasEncode: options.encode !== undefined,
+    consumers: consumers.map(({ definition }) => definition),
+    isBound: () => isBound(options.bus, consumers),
+    isYielding: () => precedence.isYielding,
+    onError: errorsOf(options, 'samples'),
+  });
+
+const createRetention = (options: RuntimeOptions, features: readonly Part[]): Retention => {
+  const { log, inboxMs, expiries } = options;
+  const others = [...expiries, ...features.flatMap((part) => part.expiries ?? []), ...expiriesOfService(log.service, inboxMs)];
+  return new Retention({ log, inboxMs, others, onError: errorsOf(options, 'retention') });
+};
+
+const createPresence = (options: RuntimeOptions, service: ServiceParts, precedence: Precedence): Presence | undefined => {
+  if (!options.presence) return undefined;
+  const { log, namespace, bus, instanceId, consumers, parts } = service;
+  return new Presence({
+    ...options.presence,
+    log,
+    namespace,
+    id: instanceId,
+    reach: options.precedence?.reach,
+    consumers: consumers.map(({ definition: { name, patterns, ordered, exchange } }) => {
+      return { consumer: name, patterns, ordered, exchange, schedules: parts.flatMap((part) => part.namesOf?.(name) ?? []) };
+    }),
+    isBound: () => isBound(bus, consumers),
+    listInFlight: () => new Map(consumers.flatMap(listInFlight)),
+    onHeartbeat: async () => {
+      if (await precedence.mayPublish()) await refreshSettings(log.database, instanceId, settingsOf(options));
+      await Promise.all(parts.map(async (part) => part.onHeartbeat?.()));
+    },
+    onError: errorsOf(options, 'samples'),
+  });
+};
+
+const listInFlight = ({ definition, receiver }: RunningConsumer): readonly [string, ConsumerMessages][] => {
+  const ids = receiver?.inFlightIds;
+  return ids ? [[definition.name, { ids, returned: receiver.returned }]] : [];
+};
+
+const isBound = (bus: EventBus, consumers: readonly RunningConsumer[]): boolean =>
+  consumers.every(({ attached }) => attached) && bus.connected;
+
+const settingsOf = ({ consumers, namespace, inboxMs }: RuntimeOptions): readonly ConsumerSettings[] =>
+  consumers.map(({ name, patterns, policy: { delays }, ordered = false, exchange, resultsMs = 0 }) => {
+    return { consumer: name, namespace, patterns, delays, ordered, exchange, inboxMs, resultsMs };
+  });
+
+const withStatementDeadlines = (log: ServiceLog): ServiceLog => {
+  return { service: log.service, database: withDeadlines(log.database), onCommit: (listener) => log.onCommit(listener) };
+};
+
+const errorsOf = (options: RuntimeOptions, part: Parameters<RuntimeOptions['onError']>[1]) => (error: unknown) =>
+  options.onError(error, part);
