@@ -33,7 +33,7 @@ import { RabbitMqEventBus, type RabbitMqOptions } from './transports/rabbitmq/bu
 export type BusOptions = Pick<RabbitMqOptions, 'encode' | 'onUnrouted'> & { readonly onError: (error: unknown) => void };
 
 /** What `createEventing` has collected before it starts. */
-interface Setup<Tx> {
+export interface Setup<Tx> {
   readonly options: EventingOptions<Tx, EventSchemas | undefined>;
   readonly namespace: string;
   readonly log: ServiceLog;

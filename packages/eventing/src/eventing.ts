@@ -1,6 +1,4 @@
-import { AsyncResource } from 'node:async_hooks';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { assemble, type BusOptions, listenOf, prepareSchema } from './assembly.js';
+import { prepareSchema } from './assembly.js';
 import { HandlerList, type HandlerService } from './consumers/handler-list.js';
 import type {
   DataToPublish,
@@ -10,7 +8,7 @@ import type {
   NewTimer,
   TimerToSchedule,
 } from './consumers/new-events.js';
-import { defaults, policyOf } from './consumers/options.js';
+import { defaults } from './consumers/options.js';
 import type {
   EventOf,
   KnownPattern,
@@ -19,14 +17,10 @@ import type {
   StrictConsumer,
   StrictConsumerWithoutTransaction,
 } from './consumers/strict.js';
-import { withDeadline } from './core/background.js';
 import { checkFunction } from './core/checks.js';
-import { shortNameOf } from './core/consumer-names.js';
-import { closable, type DatabaseClient, type Queryable, withDeadlines } from './core/database-client.js';
+import { type DatabaseClient, type Queryable, withDeadlines } from './core/database-client.js';
 import { EventTypes } from './core/event-types.js';
-import type { CloudEvent } from './core/event.js';
 import type { WithExtensions } from './core/extensions.js';
-import type { Problem } from './core/ports.js';
 import { InvalidValue, type Schema } from './core/validation.js';
 import { firstRunOf } from './features/cron/repeating-timers.js';
 import { DeclaredConsumer } from './declared-consumer.js';
@@ -45,7 +39,6 @@ import type {
 } from './engine/consumer-types.js';
 import { HandlerScope } from './engine/handler-scope.js';
 import type { Middleware } from './engine/middleware.js';
-import type { ServiceRuntime } from './features.js';
 import type { EraseFilter } from './features/jobs/erase-filter.js';
 import { eraseEvents, type EraseResult } from './features/jobs/erase.js';
 import {
@@ -60,17 +53,13 @@ import {
   notTracked,
 } from './features/jobs/results.js';
 import { readJob } from './features/jobs/waiting.js';
-import type { ServiceLog, Written } from './outbox/log.js';
+import { Lifecycle } from './lifecycle.js';
+import type { Written } from './outbox/log.js';
 import { pauseConsumer, type PauseOptions, resumeConsumer } from './postgres/pauses.js';
 import { explainMissingSchema } from './postgres/schema-errors.js';
-import { PostgresDeadLetterStore } from './queue/dead-letters.js';
-import { checkNoneHeld } from './queue/held-subjects.js';
 import { replayEvents, type ReplayOptions, type ReplayResult } from './features/replays/replay.js';
 import { Clock } from './runtime/clock.js';
 import { unlessTimersAreFake } from './runtime/fake-timers.js';
-import { findConsumer } from './runtime/find-consumer.js';
-import { hosts } from './runtime/hosts.js';
-import { MissingConsumers } from './runtime/missing-consumers.js';
 import {
   checkAdvance,
   checkConsumer,
@@ -82,13 +71,10 @@ import {
   transportOf,
 } from './runtime/options.js';
 import { Reports } from './runtime/reports.js';
-import type { Runtime } from './runtime/runtime.js';
-import { type Running, shutDown } from './runtime/shutdown.js';
-import { type EventingStatus, readStoredStatus } from './runtime/status.js';
+import type { EventingStatus } from './runtime/status.js';
 import { Writer } from './runtime/writer.js';
 import { checkSaga, DeclaredSaga } from './features/sagas/declared-saga.js';
 import type { Saga, SagaOptions, StrictSaga } from './features/sagas/saga.js';
-import { LocalBus } from './transports/in-process/local-bus.js';
 
 /** With `strict: true`, the service can only publish, schedule and handle the event types that the option `events` lists. */
 export function createEventing<Tx, Events extends EventSchemas>(
@@ -132,68 +118,33 @@ export interface StrictEventing<Tx, Events extends EventSchemas> extends Eventin
   ): StrictSaga<Tx, Events, Step, State>;
 }
 
-const milliseconds = { attach: 10_000, poll: 20, look: 3_000 };
-
-/** The asynchronous context in which the library was loaded. It belongs to no request. */
-const outsideRequests = new AsyncResource('eventing');
-
 /** What `createEventing` returns. The class is exported as a token for dependency injection. */
 export class Eventing<Tx, Events extends Schemas = undefined> {
   private readonly database: DatabaseClient<Tx>;
-  private readonly namespace: string;
   private readonly clock: Clock;
   private readonly writer: Writer<Tx>;
   private readonly shared: HandlerService<Tx>;
   /** The first one is the default consumer. */
   private readonly consumers: [DeclaredConsumer<Tx>, ...DeclaredConsumer<Tx>[]];
-  private readonly listeners: ((written: Written) => void)[] = [];
-  private readonly log: ServiceLog;
-  private readonly reports: Reports;
-  private isStopping = false;
-  /** Counts the calls of `stop`, so that a `start` that is waiting for one `stop` notices another and gives up. */
-  private stops = 0;
-  private local: LocalBus | undefined;
-  private runtime: Runtime | undefined;
-  private running: Promise<Running<ServiceRuntime>> | undefined;
-  private stopped: Promise<void> | undefined;
-  /** Runs the library's own statements. `stop` closes it. */
-  private statements: Queryable;
+  private readonly lifecycle: Lifecycle<Tx>;
 
   constructor(private readonly options: EventingOptions<Tx, Events>) {
     const unknownOptions = checkOptions(options);
-    const {
-      service,
-      database,
-      broker,
-      namespace = defaults.namespace,
-      concurrency,
-      retry,
-      timeoutMs,
-      prefetch,
-      rateLimit,
-      extensions,
-    } = options;
-    this.namespace = namespace;
-    this.reports = new Reports(service, options.onError);
-    for (const error of unknownOptions) this.reports.onError(error);
-    this.database = this.statements = database;
+    const { service, database, namespace = defaults.namespace, extensions } = options;
+    const reports = new Reports(service, options.onError);
+    for (const error of unknownOptions) reports.onError(error);
+    this.database = database;
     this.clock = new Clock({ service, namespace, database, transport: transportOf(options) });
-    this.log = { service, database: this.database, onCommit: (listener) => void this.listeners.push(listener) };
     const scope = new HandlerScope<Tx>();
     const types = new EventTypes(options.events, options.strict);
-    const onWritten = (written: Written): void => {
-      for (const listener of this.listeners) listener(written);
-    };
+    const onWritten = (written: Written): void => this.lifecycle.onWritten(written);
     this.writer = new Writer({ clock: this.clock, service, namespace, database, scope, types, extensions, onWritten });
-    const { checkStopped, reports } = this;
+    const checkStopped = (): void => this.lifecycle.checkStopped();
     this.shared = { service, namespace, scope, types, middleware: [], checkStopped, onError: reports.report };
-    this.consumers = [
-      new DeclaredConsumer(
-        new HandlerList(service, { concurrency, retry, timeoutMs, prefetch, rateLimit }, this.shared),
-        this.shared,
-      ),
-    ];
-    if (!broker) this.local = this.joinProcess();
+    const { concurrency, retry, timeoutMs, prefetch, rateLimit } = options;
+    const handlers = new HandlerList(service, { concurrency, retry, timeoutMs, prefetch, rateLimit }, this.shared);
+    this.consumers = [new DeclaredConsumer(handlers, this.shared)];
+    this.lifecycle = new Lifecycle(this, { options, namespace, consumers: this.consumers, reports }, this.clock);
   }
 
   /**
@@ -366,7 +317,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
    * });
    */
   use(middleware: Middleware<Tx>): this {
-    this.checkStopped();
+    this.lifecycle.checkStopped();
     checkFunction('middleware', middleware);
     this.shared.middleware.push({ middleware });
     return this;
@@ -389,7 +340,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   consumer(name: string, options: ConsumerOptions & { readonly transaction: false }): EventConsumerWithoutTransaction<Tx, Events>;
   consumer(name: string, options?: ConsumerOptions & { readonly transaction?: true | undefined }): EventConsumer<Tx, Events>;
   consumer(name: string, options?: ConsumerOptions): EventConsumer<Tx, Events> | EventConsumerWithoutTransaction<Tx, Events> {
-    this.checkStopped();
+    this.lifecycle.checkStopped();
     checkConsumer(name, options ?? {}, this.options);
     const consumer = new DeclaredConsumer(new HandlerList(this.freeNameOf(name), { ...options }, this.shared), this.shared);
     this.consumers.push(consumer);
@@ -412,7 +363,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
     name: string,
     options: SagaOptions<Step, State>,
   ): Saga<Tx, Events, Step, State> {
-    this.checkStopped();
+    this.lifecycle.checkStopped();
     checkSaga(name, options);
     const saga = new DeclaredSaga(this.freeNameOf(name), options, {
       ...this.shared,
@@ -446,17 +397,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
    * for (const { message } of problems) console.warn(message);
    */
   async start(): Promise<EventingStatus> {
-    const { stops } = this;
-    if (this.stopped) await this.stopped;
-    if (this.stops !== stops) return this.status();
-    // Handlers inherit the context of `run`. If a request starts the service, `extensions` must not find its tenant there.
-    const running = (this.running ??= this.options.extensions ? outsideRequests.runInAsyncScope(() => this.run()) : this.run());
-    try {
-      await running;
-    } catch (error) {
-      this.running = undefined;
-      throw error;
-    }
+    await this.lifecycle.start();
     return this.status();
   }
 
@@ -475,16 +416,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   /** Other arguments are ignored, such as the name of the signal in `process.on('SIGTERM', eventing.stop.bind(eventing))`. */
   stop(ignored: string | number | boolean | Error | Event | null | undefined): Promise<void>;
   async stop(options?: unknown): Promise<void> {
-    const timeoutMs = stopTimeoutOf(options);
-    this.isStopping = true;
-    this.stops += 1;
-    const stop = async (): Promise<void> => {
-      const running = await this.running?.catch(() => undefined);
-      this.running = undefined;
-      this.clock.leave();
-      if (running) await shutDown(running, timeoutMs, this.reports.onError);
-    };
-    await (this.stopped ??= stop().finally(() => (this.stopped = undefined)));
+    await this.lifecycle.stop(stopTimeoutOf(options));
   }
 
   /**
@@ -500,7 +432,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
    */
   async pause(name?: string, options: PauseOptions = {}): Promise<void> {
     checkPause(options);
-    await this.changePause(name, (database, consumer) => pauseConsumer(database, consumer, options));
+    await this.lifecycle.changePause(name, (database, consumer) => pauseConsumer(database, consumer, options));
   }
 
   /**
@@ -510,7 +442,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
    * await eventing.resume('mail');
    */
   async resume(name?: string): Promise<void> {
-    await this.changePause(name, resumeConsumer);
+    await this.lifecycle.changePause(name, resumeConsumer);
   }
 
   /**
@@ -532,10 +464,11 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
    * await eventing.replay({ to: 'search.index', since: new Date(Date.now() - 86_400_000), types: ['product.*'] });
    */
   async replay(options: ReplayOptions): Promise<ReplayResult> {
-    const { stops } = this;
+    const { lifecycle } = this;
+    const { stops } = lifecycle;
     const { service, retention, encode } = this.options;
-    const running = await this.running;
-    const instance = running && { hasStopped: () => this.stops !== stops, onStored: () => running.runtime.replays.expect() };
+    const running = await lifecycle.running;
+    const instance = running && { hasStopped: () => lifecycle.stops !== stops, onStored: () => running.runtime.replays.expect() };
     const unstarted = running ? [] : this.consumers.map(({ name }) => name);
     const publisher = {
       service,
@@ -555,20 +488,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
    * if (!ready) console.warn(problems);
    */
   async status(): Promise<EventingStatus> {
-    const { runtime, bus } = (await this.running?.catch(() => undefined)) ?? {};
-    const log = { ...this.log, database: withDeadlines(this.database) };
-    const missing = (): Promise<readonly Problem[]> =>
-      withDeadline(new MissingConsumers(log, this.namespace).problems(), milliseconds.look, () => []).catch(() => []);
-    const [{ relay, paused = [], problems }, own] = await Promise.all([
-      readStoredStatus(log, policyOf(this.options)),
-      runtime?.findProblems() ?? missing(),
-    ]);
-    const { pending = 0, lagSeconds = 0 } = relay ?? {};
-    const all = [...own, ...problems];
-    const isConnected =
-      relay !== undefined && !all.some(({ code }) => code === 'database_unavailable' || code === 'broker_disconnected');
-    const ready = bus !== undefined && !this.isStopping && isConnected;
-    return { ready, attached: runtime?.attached ?? false, pending, lagSeconds, paused: paused.map(shortNameOf), problems: all };
+    return this.lifecycle.status();
   }
 
   /**
@@ -581,7 +501,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
    * await eventing.idle(); // the handlers have committed, so the test can check their writes
    */
   async idle(): Promise<void> {
-    const running = await this.running;
+    const running = await this.lifecycle.running;
     if (!running) throw new Error('Call start() before idle()');
     await unlessTimersAreFake('idle', running.runtime.idle());
   }
@@ -596,7 +516,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
    */
   async advance(ms: number): Promise<void> {
     checkAdvance(ms);
-    await this.running;
+    await this.lifecycle.running;
     await this.clock.advance(ms);
   }
 
@@ -626,95 +546,4 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
       );
     return fullName;
   }
-
-  private async changePause(name: unknown, change: (database: Queryable, consumer: string) => Promise<unknown>): Promise<void> {
-    const log = { ...this.log, database: withDeadlines(this.database) };
-    const own = this.consumers.map((consumer) => consumer.name);
-    const consumer = await findConsumer(log, own, name).catch(explainMissingSchema);
-    await change(log.database, consumer).catch(explainMissingSchema);
-    await this.runtime?.readPause(consumer);
-  }
-
-  private async run(): Promise<Running<ServiceRuntime>> {
-    this.isStopping = false;
-    this.listeners.length = 0;
-    if ('broker' in this.options && !this.options.broker && process.env['NODE_ENV'] === 'production')
-      this.reports.onError(
-        new Error('broker is empty, so events reach only services in this process. Is its environment variable set?'),
-      );
-    const host = hosts.get(this);
-    host?.onClock?.(this.clock);
-    host?.onConsumers(this.consumers.map(({ handlers }) => handlers));
-    const listen = listenOf(this.options);
-    await this.prepare();
-    for (const { name, options, patterns } of this.consumers.slice(1).map(({ handlers }) => handlers))
-      if (!options.ordered && patterns.length > 0)
-        await checkNoneHeld(withDeadlines(this.database), name, Boolean(this.options.broker));
-    const statements = (this.statements = closable(this.database));
-    const { bus, runtime } = assemble({
-      options: this.options,
-      namespace: this.namespace,
-      log: { ...this.log, database: statements },
-      consumers: this.consumers,
-      reports: this.reports,
-      listen,
-      busOptions: this.busOptions(),
-      joinProcess: () => this.local ?? this.joinProcess(),
-      isStopping: () => this.isStopping,
-      offsetMs: () => this.clock.offsetMs,
-      host,
-    });
-    [this.runtime, this.local] = [runtime, undefined];
-    const running = { bus, runtime, statements };
-    try {
-      await this.clock.join(runtime);
-      await runtime.attach();
-      const late = performance.now() + milliseconds.attach;
-      const isOver = (): boolean => this.isStopping || performance.now() > late;
-      // `connected`: RabbitMQ now routes events to the queues.
-      while (!(runtime.attached && bus.connected) && !runtime.refusal && !isOver()) await sleep(milliseconds.poll);
-      if (runtime.refusal) throw runtime.refusal;
-      await runtime.register();
-    } catch (error) {
-      this.clock.leave();
-      await shutDown(running, defaults.stopMs, this.reports.onError);
-      throw error;
-    }
-    if (host) host.deferStart(() => runtime.start());
-    else runtime.start();
-    return running;
-  }
-
-  /** From now on, other services of this process wait for this one to start before they publish events that it handles. */
-  private joinProcess(): LocalBus {
-    const { namespace, consumers } = this;
-    const bindings = () =>
-      consumers.map(
-        ({
-          handlers: {
-            patterns,
-            options: { exchange = `${namespace}.events` },
-          },
-        }) => ({ exchange, patterns }),
-      );
-    const service = { name: `${namespace}.${this.options.service}`, bindings };
-    return new LocalBus(new PostgresDeadLetterStore(() => withDeadlines(this.statements)), {
-      namespace,
-      service,
-      ...this.busOptions(),
-    });
-  }
-
-  private busOptions(): BusOptions {
-    const { encode, broker, reportUnrouted = true } = this.options;
-    const onUnrouted = (event: CloudEvent): void => {
-      this.runtime?.countUnrouted();
-      if (reportUnrouted) this.reports.onUnrouted(event, Boolean(broker));
-    };
-    return { encode, onUnrouted, onError: (error) => this.reports.report(error, { part: 'broker' }) };
-  }
-
-  private readonly checkStopped = (): void => {
-    if (this.running) throw new Error('Add handlers before start()');
-  };
 }

@@ -1,0 +1,217 @@
+import { AsyncResource } from 'node:async_hooks';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { assemble, type BusOptions, listenOf, type Setup } from './assembly.js';
+import { defaults, policyOf } from './consumers/options.js';
+import { withDeadline } from './core/background.js';
+import { shortNameOf } from './core/consumer-names.js';
+import { closable, type Queryable, withDeadlines } from './core/database-client.js';
+import type { CloudEvent } from './core/event.js';
+import type { EventBus, Problem } from './core/ports.js';
+import type { ServiceRuntime } from './features.js';
+import type { ServiceLog, Written } from './outbox/log.js';
+import { explainMissingSchema } from './postgres/schema-errors.js';
+import { PostgresDeadLetterStore } from './queue/dead-letters.js';
+import { checkNoneHeld } from './queue/held-subjects.js';
+import type { Clock } from './runtime/clock.js';
+import { findConsumer } from './runtime/find-consumer.js';
+import { hosts } from './runtime/hosts.js';
+import { MissingConsumers } from './runtime/missing-consumers.js';
+import { type EventingStatus, readStoredStatus } from './runtime/status.js';
+import { LocalBus } from './transports/in-process/local-bus.js';
+
+/** What `start` has opened. */
+interface Running {
+  readonly bus: EventBus;
+  readonly runtime: ServiceRuntime;
+  readonly statements: { close(): void };
+}
+
+const milliseconds = { attach: 10_000, poll: 20, look: 3_000, cleanUp: 3_000, broker: 2_000, close: 10_000 };
+
+/** The asynchronous context in which the library was loaded. It belongs to no request. */
+const outsideRequests = new AsyncResource('eventing');
+
+/** Starts and stops a service of `createEventing`. Each start assembles a new runtime. */
+export class Lifecycle<Tx> {
+  running: Promise<Running> | undefined;
+  /** Counts the calls of `stop`, so that a `start` that is waiting for one `stop` notices another and gives up. */
+  stops = 0;
+  private readonly listeners: ((written: Written) => void)[] = [];
+  private isStopping = false;
+  private local: LocalBus | undefined;
+  private runtime: ServiceRuntime | undefined;
+  private stopped: Promise<void> | undefined;
+  /** Runs the library's own statements. `stop` closes it. */
+  private statements: Queryable;
+
+  constructor(
+    private readonly eventing: { prepare(): Promise<void> },
+    private readonly setup: Pick<Setup<Tx>, 'options' | 'namespace' | 'consumers' | 'reports'>,
+    private readonly clock: Clock,
+  ) {
+    this.statements = setup.options.database;
+    if (!setup.options.broker) this.local = this.joinProcess();
+  }
+
+  async start(): Promise<void> {
+    const { stops } = this;
+    if (this.stopped) await this.stopped;
+    if (this.stops !== stops) return;
+    // Handlers inherit the context of `run`. If a request starts the service, `extensions` must not find its tenant there.
+    this.running ??= this.setup.options.extensions ? outsideRequests.runInAsyncScope(() => this.run()) : this.run();
+    try {
+      await this.running;
+    } catch (error) {
+      this.running = undefined;
+      throw error;
+    }
+  }
+
+  async stop(timeoutMs: number): Promise<void> {
+    this.isStopping = true;
+    this.stops += 1;
+    const stop = async (): Promise<void> => {
+      const running = await this.running?.catch(() => undefined);
+      this.running = undefined;
+      this.clock.leave();
+      if (running) await shutDown(running, timeoutMs, this.setup.reports.onError);
+    };
+    await (this.stopped ??= stop().finally(() => (this.stopped = undefined)));
+  }
+
+  async status(): Promise<EventingStatus> {
+    const { options, namespace } = this.setup;
+    const { runtime, bus } = (await this.running?.catch(() => undefined)) ?? {};
+    const log = this.logOn(withDeadlines(options.database));
+    const missing = (): Promise<readonly Problem[]> =>
+      withDeadline(new MissingConsumers(log, namespace).problems(), milliseconds.look, () => []).catch(() => []);
+    const [{ relay, paused = [], problems }, own] = await Promise.all([
+      readStoredStatus(log, policyOf(options)),
+      runtime?.findProblems() ?? missing(),
+    ]);
+    const { pending = 0, lagSeconds = 0 } = relay ?? {};
+    const all = [...own, ...problems];
+    const isConnected =
+      relay !== undefined && !all.some(({ code }) => code === 'database_unavailable' || code === 'broker_disconnected');
+    const ready = bus !== undefined && !this.isStopping && isConnected;
+    return { ready, attached: runtime?.attached ?? false, pending, lagSeconds, paused: paused.map(shortNameOf), problems: all };
+  }
+
+  async changePause(name: unknown, change: (database: Queryable, consumer: string) => Promise<unknown>): Promise<void> {
+    const log = this.logOn(withDeadlines(this.setup.options.database));
+    const own = this.setup.consumers.map((consumer) => consumer.name);
+    const consumer = await findConsumer(log, own, name).catch(explainMissingSchema);
+    await change(log.database, consumer).catch(explainMissingSchema);
+    await this.runtime?.readPause(consumer);
+  }
+
+  checkStopped(): void {
+    if (this.running) throw new Error('Add handlers before start()');
+  }
+
+  onWritten(written: Written): void {
+    for (const listener of this.listeners) listener(written);
+  }
+
+  private async run(): Promise<Running> {
+    const { options, consumers, reports } = this.setup;
+    this.isStopping = false;
+    this.listeners.length = 0;
+    if ('broker' in options && !options.broker && process.env['NODE_ENV'] === 'production')
+      reports.onError(
+        new Error('broker is empty, so events reach only services in this process. Is its environment variable set?'),
+      );
+    const host = hosts.get(this.eventing);
+    host?.onClock?.(this.clock);
+    host?.onConsumers(consumers.map(({ handlers }) => handlers));
+    const listen = listenOf(options);
+    await this.eventing.prepare();
+    for (const { name, handlers } of consumers.slice(1))
+      if (!handlers.options.ordered && handlers.patterns.length > 0)
+        await checkNoneHeld(withDeadlines(options.database), name, Boolean(options.broker));
+    const statements = (this.statements = closable(options.database));
+    const { bus, runtime } = assemble({
+      ...this.setup,
+      log: this.logOn(statements),
+      listen,
+      busOptions: this.busOptions(),
+      joinProcess: () => this.local ?? this.joinProcess(),
+      isStopping: () => this.isStopping,
+      offsetMs: () => this.clock.offsetMs,
+      host,
+    });
+    [this.runtime, this.local] = [runtime, undefined];
+    const running = { bus, runtime, statements };
+    try {
+      await this.clock.join(runtime);
+      await runtime.attach();
+      const late = performance.now() + milliseconds.attach;
+      const isOver = (): boolean => this.isStopping || performance.now() > late;
+      // `connected`: RabbitMQ now routes events to the queues.
+      while (!(runtime.attached && bus.connected) && !runtime.refusal && !isOver()) await sleep(milliseconds.poll);
+      if (runtime.refusal) throw runtime.refusal;
+      await runtime.register();
+    } catch (error) {
+      this.clock.leave();
+      await shutDown(running, defaults.stopMs, reports.onError);
+      throw error;
+    }
+    if (host) host.deferStart(() => runtime.start());
+    else runtime.start();
+    return running;
+  }
+
+  /** From now on, other services of this process wait for this one to start before they publish events that it handles. */
+  private joinProcess(): LocalBus {
+    const { options, namespace, consumers } = this.setup;
+    const bindings = () =>
+      consumers.map(({ handlers }) => ({
+        exchange: handlers.options.exchange ?? `${namespace}.events`,
+        patterns: handlers.patterns,
+      }));
+    const service = { name: `${namespace}.${options.service}`, bindings };
+    const deadLetters = new PostgresDeadLetterStore(() => withDeadlines(this.statements));
+    return new LocalBus(deadLetters, { namespace, service, ...this.busOptions() });
+  }
+
+  private busOptions(): BusOptions {
+    const { options, reports } = this.setup;
+    const { encode, broker, reportUnrouted = true } = options;
+    const onUnrouted = (event: CloudEvent): void => {
+      this.runtime?.countUnrouted();
+      if (reportUnrouted) reports.onUnrouted(event, Boolean(broker));
+    };
+    return { encode, onUnrouted, onError: (error) => reports.report(error, { part: 'broker' }) };
+  }
+
+  private logOn(database: Queryable): ServiceLog {
+    return { service: this.setup.options.service, database, onCommit: (listener) => void this.listeners.push(listener) };
+  }
+}
+
+/** Stops a service in stages. Each deadline gives up on one thing: first on handlers, then on an unresponsive database, then on the broker. */
+const shutDown = async (
+  { runtime, bus, statements }: Running,
+  timeoutMs: number,
+  onError: (error: unknown) => void,
+): Promise<void> => {
+  const finish = async (): Promise<void> => {
+    await runtime.drain().catch(onError);
+    await bus.close();
+    await runtime.relay.drain();
+  };
+  const finished = finish();
+  await withDeadline(finished, timeoutMs, () => {
+    const aborted = runtime.abandon();
+    if (aborted > 0)
+      onError(
+        new Error(`stop() timed out after ${timeoutMs} ms. Aborted handlers: ${aborted}. Their events will be delivered again.`),
+      );
+  });
+  await withDeadline(finished, milliseconds.cleanUp, () => undefined);
+  statements.close();
+  await withDeadline(finished, milliseconds.broker, () => bus.destroy?.());
+  await withDeadline(finished, milliseconds.close, () =>
+    onError(new Error('stop() could not close the connections to the broker')),
+  );
+};
