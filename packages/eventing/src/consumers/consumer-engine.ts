@@ -36,7 +36,7 @@ export class ConsumerEngine {
   readonly scheduler: Scheduler;
   /** Present if the consumer claims from lanes. */
   readonly budget: ClaimBudget | undefined;
-  /** Both are absent for the shop's event store, which handles one batch after another. */
+  /** Both are absent for the shop's event-sourced services, which handle one batch after another. */
   readonly prefetch: Prefetch | undefined;
   readonly slots: Slots | undefined;
   private readonly concurrency: number;

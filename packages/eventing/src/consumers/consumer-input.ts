@@ -4,7 +4,7 @@ import type { ConsumerDefinition } from './sources.js';
 
 type Queue = Pick<ConsumerDefinition, 'name' | 'patterns' | 'policy' | 'ordered' | 'exchange'>;
 
-/** Handlers on the shop's event store. They only make decisions, and one statement writes the results of a whole batch. */
+/** Handlers of the shop's event-sourced services. They only make decisions, and one statement writes the results of a whole batch. */
 interface WithCatalog
   extends
     Queue,

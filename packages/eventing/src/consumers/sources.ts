@@ -29,7 +29,7 @@ export interface ConsumerDefinition {
   readonly namedTimers?: Work | undefined;
   /** The types of the named timers that are deadlines for events. See `CatchUp`. */
   readonly deadlineTypes?: readonly string[];
-  /** The consumer's slots, for handlers that can be slow. Without slots, one batch runs after another, as the shop's event store requires. */
+  /** The consumer's slots, for handlers that can be slow. Without slots, one batch runs after another, as the shop's event-sourced services require. */
   readonly places?: PrefetchOptions;
   /** Needs `places`. */
   readonly batchBy?: readonly string[] | undefined;
