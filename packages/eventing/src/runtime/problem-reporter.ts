@@ -2,6 +2,7 @@ import type { Queryable } from '../core/database-client.js';
 import type { Problem } from '../core/ports.js';
 import { isAlive } from '../postgres/instances.js';
 import type { Monitor } from './monitor.js';
+import type { RuntimeContext } from './parts.js';
 
 // Some problems are known only to the instance that has them, and the console talks to no instance. So each instance stores them in its row of
 // eventing.instances, where they expire with the row. They are kept in `schedules`, under a key that no consumer can have as its name.
@@ -13,12 +14,6 @@ const milliseconds = { check: 1_000, grace: 5_000, refresh: 10_000 };
 const maxProblems = 20;
 const maxMessageLength = 2_000;
 
-interface ProblemReporterOptions {
-  readonly database: Queryable;
-  readonly instanceId: string;
-  readonly monitor: Monitor;
-}
-
 /** Keeps the problems of this instance in the database. */
 export class ProblemReporter {
   /** All times are by the clock of `performance.now()`. */
@@ -27,7 +22,10 @@ export class ProblemReporter {
   private timer: NodeJS.Timeout | undefined;
   private isChecking = false;
 
-  constructor(private readonly options: ProblemReporterOptions) {}
+  constructor(
+    private readonly context: RuntimeContext,
+    private readonly monitor: Monitor,
+  ) {}
 
   start(): void {
     this.healthyAt = performance.now();
@@ -42,8 +40,8 @@ export class ProblemReporter {
     if (this.isChecking || !this.isOutdated()) return;
     this.isChecking = true;
     try {
-      await this.options.monitor.lookForBacklog();
-      await this.store(this.options.monitor.problems());
+      await this.monitor.lookForBacklog();
+      await this.store(this.monitor.problems());
     } catch {
       // The heartbeat reports that the database is unavailable. The next attempt waits, so that an outage gets few statements.
       this.stored = { codes: 'unknown', at: performance.now() };
@@ -55,7 +53,7 @@ export class ProblemReporter {
   /** Asks no server, so that a healthy instance sends no statement. */
   private isOutdated(): boolean {
     const now = performance.now();
-    const codes = codesOf(this.options.monitor.problems());
+    const codes = codesOf(this.monitor.problems());
     if (codes === '') this.healthyAt = now;
     const isOld = now - this.stored.at >= milliseconds.refresh;
     if (this.stored.codes === 'unknown') return isOld;
@@ -64,13 +62,13 @@ export class ProblemReporter {
   }
 
   private async store(problems: readonly Problem[]): Promise<void> {
-    const { database, instanceId } = this.options;
+    const { log, instanceId } = this.context;
     const storable = problems.slice(0, maxProblems).map(({ code, message }) => ({
       code,
       // A message can quote an event or an error, and jsonb rejects NUL and half of a surrogate pair.
       message: message.slice(0, maxMessageLength).replaceAll(/[\p{Cc}\p{Cs}]/gu, ' '),
     }));
-    await database.query({
+    await log.database.query({
       text: `update eventing.instances set schedules = schedules || jsonb_build_object('${key}', $2::text::jsonb) where id = $1::text`,
       values: [instanceId, JSON.stringify(storable)],
     });

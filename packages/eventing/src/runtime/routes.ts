@@ -1,24 +1,20 @@
 // The console expects a consumer to have handled the events that were published while a route to it existed. This records both ends of that route.
 // A restart leaves `since` as it is, and a change of the namespace or the transport sets it again.
-import type { ConsumerDefinition } from '../consumers/sources.js';
+import type { RunningConsumer } from '../consumers/running-consumer.js';
 import type { EventBus } from '../core/ports.js';
-import type { ServiceLog } from '../outbox/log.js';
 import { isAlive } from '../postgres/instances.js';
 import { LocalBus } from '../transports/in-process/local-bus.js';
 import { PostgresBus } from '../transports/postgres/bus.js';
 import { RabbitMqEventBus } from '../transports/rabbitmq/bus.js';
-import type { Part } from './parts.js';
+import type { Part, RuntimeContext } from './parts.js';
+import type { Precedence } from './precedence.js';
+import { isBound } from './presence.js';
 
-interface RoutesOptions {
-  readonly log: Pick<ServiceLog, 'database' | 'service'>;
-  readonly namespace: string;
-  readonly bus: EventBus;
+interface RoutesOptions extends Pick<RuntimeContext, 'log' | 'namespace' | 'bus'> {
   readonly hasEncode: boolean;
-  readonly consumers: readonly ConsumerDefinition[];
-  /** Whether the bus routes events to all consumers. */
-  readonly isBound: () => boolean;
-  /** While this is true, nothing is recorded, because the events take the routes of another instance. */
-  readonly isYielding: () => boolean;
+  readonly consumers: readonly RunningConsumer[];
+  /** While this instance yields, nothing is recorded, because the events take the routes of another instance. */
+  readonly precedence: Precedence;
   readonly onError: (error: unknown) => void;
 }
 
@@ -43,7 +39,7 @@ export class Routes implements Part {
   start(): void {
     if (this.isRecorded) return;
     this.waiting ??= setInterval(() => {
-      if (!this.options.isBound()) return;
+      if (!isBound(this.options.bus, this.options.consumers)) return;
       clearInterval(this.waiting);
       this.recording = this.register();
     }, pollMs).unref();
@@ -59,18 +55,20 @@ export class Routes implements Part {
   }
 
   private async record(): Promise<void> {
-    const { log, namespace, bus, hasEncode, consumers, isYielding } = this.options;
-    if (isYielding()) return;
-    const isBound = this.options.isBound();
-    const bindings = consumers.flatMap(({ name, patterns, policy, hasDecode, exchange = `${namespace}.events` }) => {
-      const transport = hasDecode || exchange !== `${namespace}.events` ? 'custom' : transportOf(bus);
-      return [...new Set(patterns)].map((pattern) => ({ consumer: name, pattern, transport, delays: policy.delays }));
-    });
+    const { log, namespace, bus, hasEncode, consumers, precedence } = this.options;
+    if (precedence.isYielding) return;
+    const areBound = isBound(bus, consumers);
+    const bindings = consumers.flatMap(
+      ({ definition: { name, patterns, policy, hasDecode, exchange = `${namespace}.events` } }) => {
+        const transport = hasDecode || exchange !== `${namespace}.events` ? 'custom' : transportOf(bus);
+        return [...new Set(patterns)].map((pattern) => ({ consumer: name, pattern, transport, delays: policy.delays }));
+      },
+    );
     await log.database.query({
       text: recordRoutes,
-      values: [log.service, namespace, hasEncode ? 'custom' : transportOf(bus), JSON.stringify(isBound ? bindings : [])],
+      values: [log.service, namespace, hasEncode ? 'custom' : transportOf(bus), JSON.stringify(areBound ? bindings : [])],
     });
-    this.isRecorded ||= isBound;
+    this.isRecorded ||= areBound;
   }
 }
 

@@ -19,7 +19,6 @@ import type { PostgresBus } from '../transports/postgres/bus.js';
 import { type ConsumerSettings, refreshSettings, storeSettings } from './consumer-settings.js';
 import { expiriesOfService } from './expiries.js';
 import { PendingWork } from './idle.js';
-import type { ConsumerMessages } from './in-flight.js';
 import { Monitor } from './monitor.js';
 import type { Feature, Part, RuntimeContext, ServiceParts } from './parts.js';
 import { Precedence, type PrecedenceOptions } from './precedence.js';
@@ -107,7 +106,7 @@ export class Runtime {
     const service = { ...context, policy, relay, consumers, timers, parts, queueTables: this.queueTables };
     this.presence = createPresence(options, service, this.precedence);
     this.monitor = new Monitor(service, this.presence);
-    this.reporter = this.presence && new ProblemReporter({ database: log.database, instanceId: relay.id, monitor: this.monitor });
+    this.reporter = this.presence && new ProblemReporter(context, this.monitor);
     this.pendingWork = new PendingWork(service);
     this.unrouted = counterOf('ordermill_unrouted_events_total', { service: log.service });
 
@@ -283,17 +282,11 @@ const createTimers = (options: RuntimeOptions, context: RuntimeContext, consumer
   return timers && new Timers({ ...timers, log, loop, policy, offsetMs, isPaused, onFailure, onError });
 };
 
-const createRoutes = (options: RuntimeOptions, precedence: Precedence, consumers: readonly RunningConsumer[]): Routes =>
-  new Routes({
-    log: options.log,
-    namespace: options.namespace,
-    bus: options.bus,
-    hasEncode: options.encode !== undefined,
-    consumers: consumers.map(({ definition }) => definition),
-    isBound: () => isBound(options.bus, consumers),
-    isYielding: () => precedence.isYielding,
-    onError: errorsOf(options, 'samples'),
-  });
+const createRoutes = (options: RuntimeOptions, precedence: Precedence, consumers: readonly RunningConsumer[]): Routes => {
+  const { log, namespace, bus } = options;
+  const hasEncode = options.encode !== undefined;
+  return new Routes({ log, namespace, bus, hasEncode, consumers, precedence, onError: errorsOf(options, 'samples') });
+};
 
 const createRetention = (options: RuntimeOptions, features: readonly Part[]): Retention => {
   const { log, inboxMs, expiries } = options;
@@ -303,18 +296,10 @@ const createRetention = (options: RuntimeOptions, features: readonly Part[]): Re
 
 const createPresence = (options: RuntimeOptions, service: ServiceParts, precedence: Precedence): Presence | undefined => {
   if (!options.presence) return undefined;
-  const { log, namespace, bus, instanceId, consumers, parts } = service;
-  return new Presence({
+  const { log, instanceId, parts } = service;
+  return new Presence(service, {
     ...options.presence,
-    log,
-    namespace,
-    id: instanceId,
     reach: options.precedence?.reach,
-    consumers: consumers.map(({ definition: { name, patterns, ordered, exchange } }) => {
-      return { consumer: name, patterns, ordered, exchange, schedules: parts.flatMap((part) => part.namesOf?.(name) ?? []) };
-    }),
-    isBound: () => isBound(bus, consumers),
-    listInFlight: () => new Map(consumers.flatMap(listInFlight)),
     onHeartbeat: async () => {
       if (await precedence.mayPublish()) await refreshSettings(log.database, instanceId, settingsOf(options));
       await Promise.all(parts.map(async (part) => part.onHeartbeat?.()));
@@ -322,14 +307,6 @@ const createPresence = (options: RuntimeOptions, service: ServiceParts, preceden
     onError: errorsOf(options, 'samples'),
   });
 };
-
-const listInFlight = ({ definition, receiver }: RunningConsumer): readonly [string, ConsumerMessages][] => {
-  const ids = receiver?.inFlightIds;
-  return ids ? [[definition.name, { ids, returned: receiver.returned }]] : [];
-};
-
-const isBound = (bus: EventBus, consumers: readonly RunningConsumer[]): boolean =>
-  consumers.every(({ attached }) => attached) && bus.connected;
 
 const settingsOf = ({ consumers, namespace, inboxMs }: RuntimeOptions): readonly ConsumerSettings[] =>
   consumers.map(({ name, patterns, policy: { delays }, ordered = false, exchange, resultsMs = 0 }) => {
