@@ -13,7 +13,7 @@ import type { QueueReader } from '../queue/reader.js';
 import { PauseSwitch } from './pause-switch.js';
 import { PostponedMessageStore } from './postponed-message-store.js';
 
-interface BackpressureOptions extends Pick<Work, 'decode'> {
+export interface BackpressureOptions extends Pick<Work, 'decode'> {
   readonly database: Queryable;
   readonly loop: ClaimLoop;
   readonly consumer: string;
@@ -23,6 +23,7 @@ interface BackpressureOptions extends Pick<Work, 'decode'> {
   readonly slots: () => Slots | undefined;
   /** Whether work that waits too long for a slot is left to other instances. False if the user has set `prefetch`. */
   readonly sharesWork: boolean;
+  /** The reader of eventing.jobs, where postponed messages wait. */
   readonly events: () => QueueReader | undefined;
   /** Whether the messages of its bus wait in the memory of this process. */
   readonly isInMemory: () => boolean;

@@ -1,4 +1,3 @@
-import type { Queryable } from '../core/database-client.js';
 import type { Problem, Processor } from '../core/ports.js';
 import { Prefetch } from '../engine/prefetch.js';
 import { batchesThrottleAfter, processorOfBatches } from '../engine/processor.js';
@@ -8,25 +7,18 @@ import type { Work } from '../engine/tasks.js';
 import { TimerPriority } from '../engine/timer-priority.js';
 import { Watchdog } from '../engine/watchdog.js';
 import { probeInbox } from '../postgres/inbox.js';
-import type { ClaimLoop } from '../queue/claim-loop.js';
-import type { QueueReader } from '../queue/reader.js';
-import { Backpressure } from './backpressure.js';
+import { Backpressure, type BackpressureOptions } from './backpressure.js';
 import { ClaimBudget } from './claim-budget.js';
+import type { ConsumerCounts } from './consumer-counts.js';
 import type { ConsumerDefinition } from './sources.js';
 
-interface ConsumerEngineOptions {
-  readonly database: Queryable;
-  readonly loop: ClaimLoop;
-  /** The reader of eventing.jobs, where postponed messages wait. */
-  readonly eventsReader: () => QueueReader | undefined;
-  /** Whether the messages of the bus wait in the memory of this process. */
-  readonly isBusInMemory: () => boolean;
+interface EngineOptions extends Pick<
+  BackpressureOptions,
+  'database' | 'loop' | 'events' | 'isInMemory' | 'onChange' | 'onError'
+> {
   /** Whether messages of the bus wait to be stored for an ordered consumer. */
   readonly isReceiving: () => boolean;
-  /** Called when the consumer may take more or fewer messages. */
-  readonly onChange: () => void;
-  readonly onAttempt: (seconds: number) => void;
-  readonly onError: (error: unknown) => void;
+  readonly counts: ConsumerCounts;
 }
 
 /** The parts of a consumer that run its handlers and limit how much work it takes, wherever that work comes from. */
@@ -44,7 +36,7 @@ export class ConsumerEngine {
 
   constructor(
     private readonly definition: ConsumerDefinition,
-    private readonly options: ConsumerEngineOptions,
+    private readonly options: EngineOptions,
   ) {
     const { places, policy } = definition;
     this.concurrency = places?.concurrency ?? 1;
@@ -104,10 +96,8 @@ export class ConsumerEngine {
 
   private createBackpressure(): Backpressure {
     const { name, rateLimit, events, places, lanes } = this.definition;
-    const { database, loop, eventsReader, isBusInMemory, onChange, onError } = this.options;
     return new Backpressure({
-      database,
-      loop,
+      ...this.options,
       consumer: name,
       rateLimit,
       watchdog: this.watchdog,
@@ -115,11 +105,7 @@ export class ConsumerEngine {
       decode: events.decode,
       slots: () => this.slots,
       sharesWork: places?.prefetch === undefined,
-      events: eventsReader,
-      isInMemory: isBusInMemory,
       storesAll: lanes !== undefined,
-      onChange,
-      onError,
     });
   }
 
@@ -149,7 +135,7 @@ export class ConsumerEngine {
       limiter: this.backpressure.limiter,
       timerPriority: this.timerPriority,
       onStart: this.budget?.noteStart,
-      onAttempt: this.options.onAttempt,
+      onAttempt: this.options.counts.countAttempt,
     });
   }
 
