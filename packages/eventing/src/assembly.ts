@@ -60,13 +60,8 @@ export const assemble = <Tx>(setup: Setup<Tx>): { readonly bus: EventBus; readon
   const { options, namespace, log, reports, busOptions } = setup;
   const { eventsMs = defaults.eventsMs, inboxMs = defaults.inboxMs } = options.retention ?? {};
   const consumers = setup.consumers.filter(({ isEmpty }) => !isEmpty);
-  const slots = consumers.map(
-    ({
-      handlers: {
-        options: { transaction = true, concurrency = 0 },
-      },
-    }) => (transaction ? concurrency : 0),
-  );
+  const transactional = consumers.filter(({ handlers }) => handlers.options.transaction !== false);
+  const slots = transactional.map(({ handlers }) => handlers.options.concurrency ?? 0);
   const limit = options.maxTransactions ?? Math.max(defaults.concurrency, ...slots);
   const database = withDeadlines(log.database);
   const transactions = new Transactions(options.database, database, limit, (error, attempt) =>

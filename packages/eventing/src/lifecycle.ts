@@ -1,5 +1,6 @@
 import { AsyncResource } from 'node:async_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { inspect } from 'node:util';
 import { assemble, type BusOptions, listenOf, type Setup } from './assembly.js';
 import { defaults, policyOf } from './consumers/options.js';
 import { withDeadline } from './core/background.js';
@@ -7,13 +8,14 @@ import { shortNameOf } from './core/consumer-names.js';
 import { closable, type Queryable, withDeadlines } from './core/database-client.js';
 import type { CloudEvent } from './core/event.js';
 import type { EventBus, Problem } from './core/ports.js';
+import { InvalidValue } from './core/validation.js';
 import type { ServiceRuntime } from './features.js';
 import type { ServiceLog, Written } from './outbox/log.js';
+import { listKnownConsumers } from './postgres/pauses.js';
 import { explainMissingSchema } from './postgres/schema-errors.js';
 import { PostgresDeadLetterStore } from './queue/dead-letters.js';
 import { checkNoneHeld } from './queue/held-subjects.js';
 import type { Clock } from './runtime/clock.js';
-import { findConsumer } from './runtime/find-consumer.js';
 import { hosts } from './runtime/hosts.js';
 import { MissingConsumers } from './runtime/missing-consumers.js';
 import { type EventingStatus, readStoredStatus } from './runtime/status.js';
@@ -213,5 +215,21 @@ const shutDown = async (
   await withDeadline(finished, milliseconds.broker, () => bus.destroy?.());
   await withDeadline(finished, milliseconds.close, () =>
     onError(new Error('stop() could not close the connections to the broker')),
+  );
+};
+
+/**
+ * Resolves a short or full name to `SERVICE` or `SERVICE.NAME`. Rejects with InvalidValue unless the consumer is in `own`, or the
+ * database knows it from another instance.
+ */
+const findConsumer = async ({ database, service }: ServiceLog, own: readonly string[], name: unknown): Promise<string> => {
+  if (name === undefined) return service;
+  if (typeof name !== 'string')
+    throw new InvalidValue(`name: must be the name of a consumer, or undefined for the default one, not ${inspect(name)}`);
+  const known = new Set([...own, ...(await listKnownConsumers(database, service))]);
+  const found = [`${service}.${name}`, name].find((consumer) => known.has(consumer));
+  if (found) return found;
+  throw new InvalidValue(
+    `name: no instance of ${service} has had a consumer "${name}". Consumers: ${[...known].map(shortNameOf).join(', ')}`,
   );
 };
