@@ -59,7 +59,7 @@ import { pauseConsumer, type PauseOptions, resumeConsumer } from './postgres/pau
 import { explainMissingSchema } from './postgres/schema-errors.js';
 import { replayEvents, type ReplayOptions, type ReplayResult } from './features/replays/replay.js';
 import { Clock } from './runtime/clock.js';
-import { unlessTimersAreFake } from './runtime/fake-timers.js';
+import { unlessTimersAreFake } from './runtime/idle.js';
 import {
   checkAdvance,
   checkConsumer,

@@ -3,8 +3,7 @@ import { groupBy } from '../core/collections.js';
 import type { Queryable } from '../core/database-client.js';
 import { isInHandler } from '../engine/handler-scope.js';
 import { readInstances } from '../postgres/instances.js';
-import { unlessTimersAreFake } from './fake-timers.js';
-import { untilQuiet } from './idle.js';
+import { unlessTimersAreFake, untilQuiet } from './idle.js';
 import { moveStoredTimes, readClock, type StoredClock } from './moved-time.js';
 import type { Runtime } from './runtime.js';
 
