@@ -139,7 +139,9 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
     const types = new EventTypes(options.events, options.strict);
     const onWritten = (written: Written): void => this.lifecycle.onWritten(written);
     this.writer = new Writer({ clock: this.clock, service, namespace, database, scope, types, extensions, onWritten });
-    const checkStopped = (): void => this.lifecycle.checkStopped();
+    const checkStopped = (): void => {
+      if (this.lifecycle.running) throw new Error('Add handlers before start()');
+    };
     this.shared = { service, namespace, scope, types, middleware: [], checkStopped, onError: reports.report };
     const { concurrency, retry, timeoutMs, prefetch, rateLimit } = options;
     const handlers = new HandlerList(service, { concurrency, retry, timeoutMs, prefetch, rateLimit }, this.shared);
@@ -317,7 +319,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
    * });
    */
   use(middleware: Middleware<Tx>): this {
-    this.lifecycle.checkStopped();
+    this.shared.checkStopped();
     checkFunction('middleware', middleware);
     this.shared.middleware.push({ middleware });
     return this;
@@ -340,7 +342,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   consumer(name: string, options: ConsumerOptions & { readonly transaction: false }): EventConsumerWithoutTransaction<Tx, Events>;
   consumer(name: string, options?: ConsumerOptions & { readonly transaction?: true | undefined }): EventConsumer<Tx, Events>;
   consumer(name: string, options?: ConsumerOptions): EventConsumer<Tx, Events> | EventConsumerWithoutTransaction<Tx, Events> {
-    this.lifecycle.checkStopped();
+    this.shared.checkStopped();
     checkConsumer(name, options ?? {}, this.options);
     const consumer = new DeclaredConsumer(new HandlerList(this.freeNameOf(name), { ...options }, this.shared), this.shared);
     this.consumers.push(consumer);
@@ -363,7 +365,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
     name: string,
     options: SagaOptions<Step, State>,
   ): Saga<Tx, Events, Step, State> {
-    this.lifecycle.checkStopped();
+    this.shared.checkStopped();
     checkSaga(name, options);
     const saga = new DeclaredSaga(this.freeNameOf(name), options, {
       ...this.shared,

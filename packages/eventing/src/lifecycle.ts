@@ -107,10 +107,6 @@ export class Lifecycle<Tx> {
     await this.runtime?.readPause(consumer);
   }
 
-  checkStopped(): void {
-    if (this.running) throw new Error('Add handlers before start()');
-  }
-
   onWritten(written: Written): void {
     for (const listener of this.listeners) listener(written);
   }
@@ -166,11 +162,9 @@ export class Lifecycle<Tx> {
   /** From now on, other services of this process wait for this one to start before they publish events that it handles. */
   private joinProcess(): LocalBus {
     const { options, namespace, consumers } = this.setup;
+    const ownExchange = `${namespace}.events`;
     const bindings = () =>
-      consumers.map(({ handlers }) => ({
-        exchange: handlers.options.exchange ?? `${namespace}.events`,
-        patterns: handlers.patterns,
-      }));
+      consumers.map(({ handlers }) => ({ exchange: handlers.options.exchange ?? ownExchange, patterns: handlers.patterns }));
     const service = { name: `${namespace}.${options.service}`, bindings };
     const deadLetters = new PostgresDeadLetterStore(() => withDeadlines(this.statements));
     return new LocalBus(deadLetters, { namespace, service, ...this.busOptions() });
@@ -192,11 +186,8 @@ export class Lifecycle<Tx> {
 }
 
 /** Stops a service in stages. Each deadline gives up on one thing: first on handlers, then on an unresponsive database, then on the broker. */
-const shutDown = async (
-  { runtime, bus, statements }: Running,
-  timeoutMs: number,
-  onError: (error: unknown) => void,
-): Promise<void> => {
+const shutDown = async (running: Running, timeoutMs: number, onError: (error: unknown) => void): Promise<void> => {
+  const { runtime, bus, statements } = running;
   const finish = async (): Promise<void> => {
     await runtime.drain().catch(onError);
     await bus.close();

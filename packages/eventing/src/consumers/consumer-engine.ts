@@ -12,10 +12,7 @@ import { ClaimBudget } from './claim-budget.js';
 import type { ConsumerCounts } from './consumer-counts.js';
 import type { ConsumerDefinition } from './sources.js';
 
-interface EngineOptions extends Pick<
-  BackpressureOptions,
-  'database' | 'loop' | 'events' | 'isInMemory' | 'onChange' | 'onError'
-> {
+interface Dependencies extends Pick<BackpressureOptions, 'database' | 'loop' | 'events' | 'isInMemory' | 'onChange' | 'onError'> {
   /** Whether messages of the bus wait to be stored for an ordered consumer. */
   readonly isReceiving: () => boolean;
   readonly counts: ConsumerCounts;
@@ -36,7 +33,7 @@ export class ConsumerEngine {
 
   constructor(
     private readonly definition: ConsumerDefinition,
-    private readonly options: EngineOptions,
+    private readonly options: Dependencies,
   ) {
     const { places, policy } = definition;
     this.concurrency = places?.concurrency ?? 1;

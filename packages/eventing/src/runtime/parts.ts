@@ -20,7 +20,7 @@ export interface RuntimeContext {
   readonly loop: ClaimLoop;
   /** How far tests have moved the time. */
   readonly offsetMs: () => number;
-  /** The id of this instance in eventing.instances. */
+  /** The id of this instance in eventing.instances, which is also its relay's name in the lease. */
   readonly instanceId: string;
 }
 

@@ -58,12 +58,11 @@ export class Routes implements Part {
     const { log, namespace, bus, hasEncode, consumers, precedence } = this.options;
     if (precedence.isYielding) return;
     const areBound = isBound(bus, consumers);
-    const bindings = consumers.flatMap(
-      ({ definition: { name, patterns, policy, hasDecode, exchange = `${namespace}.events` } }) => {
-        const transport = hasDecode || exchange !== `${namespace}.events` ? 'custom' : transportOf(bus);
-        return [...new Set(patterns)].map((pattern) => ({ consumer: name, pattern, transport, delays: policy.delays }));
-      },
-    );
+    const bindings = consumers.flatMap(({ definition }) => {
+      const { name, patterns, policy, hasDecode, exchange = `${namespace}.events` } = definition;
+      const transport = hasDecode || exchange !== `${namespace}.events` ? 'custom' : transportOf(bus);
+      return [...new Set(patterns)].map((pattern) => ({ consumer: name, pattern, transport, delays: policy.delays }));
+    });
     await log.database.query({
       text: recordRoutes,
       values: [log.service, namespace, hasEncode ? 'custom' : transportOf(bus), JSON.stringify(areBound ? bindings : [])],

@@ -26,9 +26,7 @@ import { Presence, type PresenceOptions } from './presence.js';
 import { ProblemReporter } from './problem-reporter.js';
 import { Routes } from './routes.js';
 
-export interface RuntimeOptions {
-  readonly log: ServiceLog;
-  readonly namespace: string;
+export interface RuntimeOptions extends Pick<RuntimeContext, 'log' | 'namespace'> {
   /** The caller closes it after `drain`. */
   readonly bus: EventBus;
   /** Fills the queues in the database. It can be `bus` itself. */
@@ -171,7 +169,7 @@ export class Runtime {
   /** Aborts the handlers that keep `drain` from resolving. Returns their number. */
   abandon(): number {
     void this.wakeups?.drain();
-    return this.consumers.reduce((sum, consumer) => sum + consumer.abandon(), 0);
+    return this.consumers.reduce((sum, { engine }) => sum + engine.scheduler.runner.abandon(), 0);
   }
 
   /** Follows a change of the stored pause at once. Never rejects: the next poll reads it too. */
