@@ -2,7 +2,7 @@ import type { SystemProblem } from '@ordermill/contracts/library';
 import { decodeEnvelope } from '@ordermill/eventing/internal';
 import type { AppMiddleware } from '@ordermill/http-kit';
 import type { Broker, DeadLetters } from './dead-letters.js';
-import type { Accounts } from './lost-events/accounts.js';
+import type { Accounts } from './lost-events/loss-checker.js';
 import type { ServiceDatabase } from './service-database.js';
 
 /** What the console reads. */

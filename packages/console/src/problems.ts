@@ -11,7 +11,7 @@ import {
   readReportedProblems,
 } from '@ordermill/eventing/internal';
 import type { Application, Sources } from './application.js';
-import type { Accounts } from './lost-events/accounts.js';
+import type { Accounts } from './lost-events/loss-checker.js';
 import { counted, readAccountProblems } from './lost-events/findings.js';
 import { type ServiceDatabase, withoutTable } from './service-database.js';
 import { readInTime } from './services.js';

@@ -1,6 +1,6 @@
 import type { SystemProblem } from '@ordermill/contracts/library';
 import { countQueues } from '@ordermill/eventing/internal';
-import type { Accounts } from './lost-events/accounts.js';
+import type { Accounts } from './lost-events/loss-checker.js';
 import { holdsOldEvent } from './lost-events/findings.js';
 import type { ServiceDatabase } from './service-database.js';
 import { isJustSet } from './timers.js';

@@ -3,8 +3,8 @@ import type { AcceptLossBody, AcceptLossResponse, ResendLostBody, ResendLostResp
 import { type EventKey, matchesTopic, messageOf, readEventKeys, storeReplaysOf } from '@ordermill/eventing/internal';
 import { DomainError } from '@ordermill/kernel';
 import { lacksRight } from '../service-database.js';
-import { type Entry, keyOf, markEntries } from './account.js';
-import type { Accounts } from './accounts.js';
+import { type Entry, keyOf, markEntries } from './missing-events.js';
+import type { Accounts } from './loss-checker.js';
 import { counted, type Finding, readFindings } from './findings.js';
 import { isRemembered, readSubscription } from './subscription.js';
 import { keepUnhandled, searchTables } from './whereabouts.js';

@@ -11,7 +11,7 @@ import {
   markEntries,
   maxEntries,
   type Sighting,
-} from './account.js';
+} from './missing-events.js';
 import { findBeginning, isExpected, isRemembered, type Publisher, type Subscription } from './subscription.js';
 import { addSample, countRetries, findNewLosses, findUndecided } from './verdict.js';
 import { continueWatch, isWatchedFromStart, type Lists, readLists } from './watch.js';

@@ -5,9 +5,9 @@ import { invalidField } from '@ordermill/kernel';
 import { serviceOf } from '../dead-letters.js';
 import type { ServiceDatabase } from '../service-database.js';
 import { findByName, readAll } from '../services.js';
-import { type Account, checksUntilLost, type Entry, isLost, maxEntries } from './account.js';
-import type { AccountStore } from './account-store.js';
-import type { Accounts } from './accounts.js';
+import { type Account, checksUntilLost, type Entry, isLost, maxEntries } from './missing-events.js';
+import type { AccountStore } from './missing-events-store.js';
+import type { Accounts } from './loss-checker.js';
 import { listMissing } from './log-witnesses.js';
 import { findUndecided } from './verdict.js';
 

@@ -1,8 +1,8 @@
 // The other direction: an event that a consumer has handled is a witness that its publisher's log once had it. If a log that is never deleted
 // lacks its witnesses, the publisher's database was replaced or went back in time.
 import { isOwner, type ServiceDatabase } from '../service-database.js';
-import type { Witnesses } from './account.js';
-import type { AccountStore } from './account-store.js';
+import type { Witnesses } from './missing-events.js';
+import type { AccountStore } from './missing-events-store.js';
 
 export interface PermanentLog {
   readonly database: ServiceDatabase;

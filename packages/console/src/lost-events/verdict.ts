@@ -1,7 +1,7 @@
 // When a missing event counts as lost. RabbitMQ can only count the messages in its queues, so there are two rules: a quick one for events that no
 // instance has retried, and a slow one that counts the retries.
 import { defaultRetryPolicy } from '@ordermill/eventing/internal';
-import { type Account, checksUntilLost, type Entry, maxChecks, type Sample } from './account.js';
+import { type Account, checksUntilLost, type Entry, maxChecks, type Sample } from './missing-events.js';
 
 /** After a restart, RabbitMQ can hold due retries out of sight for 180 seconds, which are nine checks. */
 export const checksOfPatience = 10;

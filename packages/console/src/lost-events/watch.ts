@@ -1,7 +1,7 @@
 // Each instance lists the messages that it has given back to RabbitMQ within the last minute. If the checks have read these lists without a gap since
 // an event was published, and none of them named the event, then it is in no retry queue.
 import { type EventKey, readInFlight } from '@ordermill/eventing/internal';
-import type { Account, Entry } from './account.js';
+import type { Account, Entry } from './missing-events.js';
 import type { Publisher, Subscription } from './subscription.js';
 
 /** A list covers 60 seconds, and can be 15 seconds old when it is read. */

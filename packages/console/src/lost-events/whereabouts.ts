@@ -2,7 +2,7 @@
 import { countQueues, defaultRetryPolicy, type EventKey, groupBy } from '@ordermill/eventing/internal';
 import type { QueueStatus } from '../dead-letters.js';
 import type { RabbitMqBroker } from '../rabbitmq/broker.js';
-import type { Sample } from './account.js';
+import type { Sample } from './missing-events.js';
 import type { Publisher, Subscription } from './subscription.js';
 
 /** Leaves out the events that the consumer has handled. `offset 0` makes PostgreSQL look up each record, also without statistics. */

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { v7 as uuid } from 'uuid';
-import { Accounts } from '../../src/lost-events/accounts.js';
+import { Accounts } from '../../src/lost-events/loss-checker.js';
 import { acceptLoss } from '../../src/lost-events/actions.js';
 import { readAccountProblems } from '../../src/lost-events/findings.js';
 import { ServiceDatabase } from '../../src/service-database.js';

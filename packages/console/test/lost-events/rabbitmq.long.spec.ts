@@ -6,9 +6,9 @@ import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import sinon from 'sinon';
 import { isDiscarded } from '../../src/journey.js';
-import { Accounts } from '../../src/lost-events/accounts.js';
+import { Accounts } from '../../src/lost-events/loss-checker.js';
 import { checksOfPatience } from '../../src/lost-events/verdict.js';
-import { type AccountedServices, openAccountedServices } from '../support/accounted-services.js';
+import { type AccountedServices, openAccountedServices } from '../support/checked-services.js';
 import { privateRabbitmq } from '../support/rabbitmq.js';
 
 describe('The account of events on RabbitMQ', () => {

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { type Account, checksUntilLost, emptyAccount, type Entry, type Sample } from '../../src/lost-events/account.js';
+import { type Account, checksUntilLost, emptyAccount, type Entry, type Sample } from '../../src/lost-events/missing-events.js';
 import { addSample, findNewLosses } from '../../src/lost-events/verdict.js';
 
 describe('An event that was found nowhere', () => {

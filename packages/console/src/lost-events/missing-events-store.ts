@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { type ServiceDatabase, withoutAccess } from '../service-database.js';
-import { type Account, emptyAccount } from './account.js';
+import { type Account, emptyAccount } from './missing-events.js';
 
 export interface LoadedAccount {
   readonly account: Account;

@@ -6,7 +6,7 @@ import { until } from '@ordermill/testbed';
 import { connect } from 'amqplib';
 import { expect } from 'chai';
 import pg from 'pg';
-import { Accounts } from '../../src/lost-events/accounts.js';
+import { Accounts } from '../../src/lost-events/loss-checker.js';
 import { listLostEvents } from '../../src/lost-events/findings.js';
 import { checksOfPatience } from '../../src/lost-events/verdict.js';
 import { RabbitMqBroker } from '../../src/rabbitmq/broker.js';
