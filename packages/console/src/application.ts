@@ -2,7 +2,7 @@ import type { SystemProblem } from '@ordermill/contracts/library';
 import { decodeEnvelope } from '@ordermill/eventing/internal';
 import type { AppMiddleware } from '@ordermill/http-kit';
 import type { Broker, DeadLetters } from './dead-letters.js';
-import type { Accounts } from './lost-events/loss-checker.js';
+import type { LossChecker } from './lost-events/loss-checker.js';
 import type { ServiceDatabase } from './service-database.js';
 
 /** What the console reads. */
@@ -60,8 +60,8 @@ export const anyApplication: Application = {
 export type Extend = (host: { readonly sources: Sources; readonly namespace: string; readonly expectWritable: () => void }) => {
   readonly application: Application;
   readonly routes: readonly AppMiddleware[];
-  /** Called with the accounts of the consumers, which need `application` first. */
-  readonly onAccounts?: (accounts: Accounts) => void;
+  /** Called with the checker for lost events, which needs `application` first. */
+  readonly onAccounts?: (checker: LossChecker) => void;
   readonly close: () => void;
 };
 

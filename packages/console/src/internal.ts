@@ -6,7 +6,8 @@ export { DeadLetterActions } from './dead-letter-actions.js';
 export { type DeadLetter, type DeadLetters, type LetterSelection, readLetters, serviceOf } from './dead-letters.js';
 export { readRefusedEvents } from './held-events.js';
 export { boundTo, isDiscarded, readHandled } from './journey.js';
-export { Accounts } from './lost-events/loss-checker.js';
+// `Accounts` is the name under which 0.7.0 exported it.
+export { LossChecker, LossChecker as Accounts } from './lost-events/loss-checker.js';
 export { resendLostEvents } from './lost-events/actions.js';
 export { listLostEvents, readFindings } from './lost-events/findings.js';
 export { readQueues } from './queues.js';

@@ -11,8 +11,8 @@ import {
   readReportedProblems,
 } from '@ordermill/eventing/internal';
 import type { Application, Sources } from './application.js';
-import type { Accounts } from './lost-events/loss-checker.js';
-import { counted, readAccountProblems } from './lost-events/findings.js';
+import type { LossChecker } from './lost-events/loss-checker.js';
+import { counted, readLossProblems } from './lost-events/findings.js';
 import { type ServiceDatabase, withoutTable } from './service-database.js';
 import { readInTime } from './services.js';
 import { stalledQueues } from './stalled-queues.js';
@@ -20,7 +20,7 @@ import { isJustSet } from './timers.js';
 import { unknownService } from './unknown-service.js';
 
 interface ProblemSources extends Pick<Sources, 'broker'> {
-  readonly accounts: Accounts;
+  readonly checker: LossChecker;
 }
 
 /** The problems of these services. Never rejects, because whatever cannot be checked is a problem too. */
@@ -64,7 +64,7 @@ const tolerateSlowHandlers = (problems: readonly SystemProblem[]): readonly Syst
 export const readProblems = async (
   database: ServiceDatabase,
   namespace: string,
-  { broker, accounts }: ProblemSources,
+  { broker, checker }: ProblemSources,
 ): Promise<readonly SystemProblem[]> => {
   const { service } = database;
   return [
@@ -76,8 +76,8 @@ export const readProblems = async (
     })),
     ...(await readOnlyDatabase(database)),
     ...(await problemsOfConsumers(database, namespace)),
-    ...(await stalledQueues(database, accounts)),
-    ...(await readAccountProblems(accounts, database)),
+    ...(await stalledQueues(database, checker)),
+    ...(await readLossProblems(checker, database)),
     ...(broker ? [] : await hiddenBroker(database)),
     ...(await pausedConsumers(database)),
     ...(await lateTimers(database)),

@@ -1,6 +1,6 @@
 import type { SystemProblem } from '@ordermill/contracts/library';
 import { countQueues } from '@ordermill/eventing/internal';
-import type { Accounts } from './lost-events/loss-checker.js';
+import type { LossChecker } from './lost-events/loss-checker.js';
 import { holdsOldEvent } from './lost-events/findings.js';
 import type { ServiceDatabase } from './service-database.js';
 import { isJustSet } from './timers.js';
@@ -16,13 +16,13 @@ interface ActiveConsumer {
 
 /**
  * Finds consumers whose work has waited for a minute while they finished none of it. The shop's services prefetch 400
- * events, so their queues can be empty during a stall, and only their accounts show the waiting work.
+ * events, so their queues can be empty during a stall, and only the check for lost events shows the waiting work.
  */
-export const stalledQueues = async (database: ServiceDatabase, accounts: Accounts): Promise<readonly SystemProblem[]> => {
+export const stalledQueues = async (database: ServiceDatabase, checker: LossChecker): Promise<readonly SystemProblem[]> => {
   const problems: SystemProblem[] = [];
   for (const active of await readActiveConsumers(database)) {
     const { consumer, hasOldWork, handlesBatches } = active;
-    const isWaiting = hasOldWork || (handlesBatches && (await holdsOldEvent(accounts, database, consumer)));
+    const isWaiting = hasOldWork || (handlesBatches && (await holdsOldEvent(checker, database, consumer)));
     if (!isWaiting || (await hasFinishedWork(database, active))) continue;
     // Postponing an event moves the queue, but leaves no other trace.
     const [counts] = await countQueues(database, [consumer]);

@@ -3,8 +3,8 @@ import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import sinon from 'sinon';
 import { anyApplication } from '../src/application.js';
-import { emptyAccount } from '../src/lost-events/missing-events.js';
-import { Accounts } from '../src/lost-events/loss-checker.js';
+import { nothingMissing } from '../src/lost-events/missing-events.js';
+import { LossChecker } from '../src/lost-events/loss-checker.js';
 import { listProblems, readProblems } from '../src/problems.js';
 import { ServiceDatabase } from '../src/service-database.js';
 import { stalledQueues } from '../src/stalled-queues.js';
@@ -64,10 +64,10 @@ describe('The problems in the console', () => {
   const handled = (seconds: number): string =>
     `insert into eventing.inbox (source, id, service, handled_at) values ('/order', 'first', 'shipping', ${ago(seconds)})`;
   const missing = (state: string, checks: number): string => {
-    const account = { ...emptyAccount, entries: [{ publisher: 'order', position: '1', time: 0, state, checks }] };
+    const account = { ...nothingMissing, entries: [{ publisher: 'order', position: '1', time: 0, state, checks }] };
     return `insert into eventing.consumer_accounts values ('shipping', gen_random_uuid(), '${JSON.stringify(account)}')`;
   };
-  const openAccounts = (): Accounts => new Accounts({ databases: [database], broker: undefined, namespace: 'shop' });
+  const openChecker = (): LossChecker => new LossChecker({ databases: [database], broker: undefined, namespace: 'shop' });
   /** An id of version 7 begins with the time at which its timer was set. */
   const idOf = (seconds: number): string =>
     `(lpad(to_hex((extract(epoch from ${ago(seconds)}) * 1000)::bigint), 12, '0') || '70008000000000000000')::uuid`;
@@ -132,7 +132,7 @@ describe('The problems in the console', () => {
 
   const findStalls = async (statements: readonly string[]): Promise<readonly string[]> => {
     await store(statements);
-    return (await stalledQueues(database, openAccounts())).map(({ service, code }) => `${service}: ${code}`);
+    return (await stalledQueues(database, openChecker())).map(({ service, code }) => `${service}: ${code}`);
   };
 
   for (const [name, statements] of Object.entries(stalled))
@@ -157,7 +157,7 @@ describe('The problems in the console', () => {
   for (const [name, [expected, ...statements]] of Object.entries(withTimeouts))
     it(`are ${expected || 'none'} for ${name}, if every handler has a timeout`, async () => {
       await store([added, ...statements]);
-      const sources = { broker: undefined, accounts: openAccounts() };
+      const sources = { broker: undefined, checker: openChecker() };
       const { data } = await listProblems([database], 'shop', sources, { ...anyApplication, limitsHandlers: true });
       const ofHandlers = data.filter(({ code }) => /handler|stalled/.test(code));
       expect(ofHandlers.map(({ severity, code }) => `${severity} ${code}`).join(', ')).to.equal(expected);
@@ -165,7 +165,7 @@ describe('The problems in the console', () => {
 
   const readRelayMessages = async (statements: readonly string[]): Promise<readonly string[]> => {
     await store(statements);
-    const problems = await readProblems(database, 'shop', { broker: undefined, accounts: openAccounts() });
+    const problems = await readProblems(database, 'shop', { broker: undefined, checker: openChecker() });
     return problems.filter(({ code }) => code === 'no_relay').map(({ message }) => message);
   };
   const unpublished = `
@@ -210,7 +210,7 @@ describe('The problems in the console', () => {
   for (const [name, [isLate, ...statements]] of Object.entries(timers))
     it(`include ${isLate ? 'a' : 'no'} late timer for ${name}`, async () => {
       await store(statements);
-      const problems = await readProblems(database, 'shop', { broker: undefined, accounts: openAccounts() });
+      const problems = await readProblems(database, 'shop', { broker: undefined, checker: openChecker() });
       expect(problems.some(({ code }) => code === 'timers_late')).to.equal(isLate);
     });
 });

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Accounts, listLostEvents, ServiceDatabase } from '@ordermill/console/internal';
+import { LossChecker, listLostEvents, ServiceDatabase } from '@ordermill/console/internal';
 import { serviceNames } from '@ordermill/contracts';
 import { databaseUrlOf } from './stored-state.js';
 import type { ChaosSystem } from './system.js';
@@ -19,10 +19,10 @@ export class LossReports {
     const databases = serviceNames.map(
       (service) => new ServiceDatabase(service, databaseUrlOf(this.system.databaseUrl, service)),
     );
-    const accounts = new Accounts({ databases, broker: undefined, namespace: 'ordermill' });
+    const checker = new LossChecker({ databases, broker: undefined, namespace: 'ordermill' });
     while (await sleep(pollMs, true, { signal }).catch(() => false)) {
       // A fault can take the database away, and the next poll then sees the same losses.
-      const list = await listLostEvents(accounts, { limit: Infinity }).catch(() => undefined);
+      const list = await listLostEvents(checker, { limit: Infinity }).catch(() => undefined);
       for (const { consumer, eventId } of list?.data ?? []) {
         const key = `${consumer} ${eventId}`;
         if (!this.listedAt.has(key)) this.listedAt.set(key, Date.now());

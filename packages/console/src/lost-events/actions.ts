@@ -1,29 +1,33 @@
-// What an operator can do about a loss. Each action commits together with its entries in the audit log, and changes the account afterwards.
+// What an operator can do about a loss. Each action commits together with its entries in the audit log, and changes the record afterwards.
 import type { AcceptLossBody, AcceptLossResponse, ResendLostBody, ResendLostResponse } from '@ordermill/contracts/library';
 import { type EventKey, matchesTopic, messageOf, readEventKeys, storeReplaysOf } from '@ordermill/eventing/internal';
 import { DomainError } from '@ordermill/kernel';
 import { lacksRight } from '../service-database.js';
 import { type Entry, keyOf, markEntries } from './missing-events.js';
-import type { Accounts } from './loss-checker.js';
+import type { LossChecker } from './loss-checker.js';
 import { counted, type Finding, readFindings } from './findings.js';
 import { isRemembered, readSubscription } from './subscription.js';
 import { keepUnhandled, searchTables } from './whereabouts.js';
 
-export const resendLostEvents = async (accounts: Accounts, body: ResendLostBody, actor: string): Promise<ResendLostResponse> => {
+export const resendLostEvents = async (
+  checker: LossChecker,
+  body: ResendLostBody,
+  actor: string,
+): Promise<ResendLostResponse> => {
   let resent = 0;
-  const unavailable = await forEachFinding(accounts, body, async (finding) => {
-    resent += await resend(finding, accounts.options.namespace, body.eventId, actor);
+  const unavailable = await forEachFinding(checker, body, async (finding) => {
+    resent += await resend(finding, checker.options.namespace, body.eventId, actor);
   });
   return { resent, unavailable };
 };
 
-export const acceptLoss = async (accounts: Accounts, body: AcceptLossBody, actor: string): Promise<AcceptLossResponse> => {
+export const acceptLoss = async (checker: LossChecker, body: AcceptLossBody, actor: string): Promise<AcceptLossResponse> => {
   const { problem, eventId } = body;
   const acceptsEvents = problem !== 'log_behind';
   const acceptsLogs = problem !== 'events_lost' && eventId === undefined;
   let accepted = 0;
   const logs = new Set<string>();
-  const unavailable = await forEachFinding(accounts, body, async (finding) => {
+  const unavailable = await forEachFinding(checker, body, async (finding) => {
     if (acceptsEvents) accepted += await acceptEvents(finding, eventId, actor);
     if (acceptsLogs && finding.unlogged.length > 0) {
       await acceptLog(finding, actor);
@@ -34,8 +38,8 @@ export const acceptLoss = async (accounts: Accounts, body: AcceptLossBody, actor
 };
 
 /** Continues past a database that is down, and resolves with the services that it had to leave out. */
-const forEachFinding = async (accounts: Accounts, filter: ResendLostBody, act: (finding: Finding) => Promise<void>) => {
-  const { findings, unavailable } = await readFindings(accounts, filter);
+const forEachFinding = async (checker: LossChecker, filter: ResendLostBody, act: (finding: Finding) => Promise<void>) => {
+  const { findings, unavailable } = await readFindings(checker, filter);
   const skipped = new Set(unavailable);
   for (const finding of findings) {
     try {
@@ -73,7 +77,7 @@ const resend = async (finding: Finding, namespace: string, eventId: string | und
       tx,
     );
   });
-  await store.update((account) => markEntries(account, entriesOf(finding, events), 'resent'));
+  await store.update((missing) => markEntries(missing, entriesOf(finding, events), 'resent'));
   return events.length;
 };
 
@@ -85,7 +89,7 @@ const acceptEvents = async (finding: Finding, eventId: string | undefined, actor
   const entry = { at: new Date(), actor, action: 'accept-loss', target: store.consumer, letterId: '' } as const;
   await store.database.record(events.map(({ id, type }) => ({ ...entry, eventId: id, eventType: type })));
   const accepted = new Set((eventId === undefined ? lost : entriesOf(finding, events)).map(keyOf));
-  await store.update((account) => ({ ...account, entries: account.entries.filter((each) => !accepted.has(keyOf(each))) }));
+  await store.update((missing) => ({ ...missing, entries: missing.entries.filter((each) => !accepted.has(keyOf(each))) }));
   return events.length;
 };
 
@@ -94,7 +98,7 @@ const acceptLog = async ({ store, publisher: { service } }: Finding, actor: stri
   const target = `the log of ${service} is behind ${store.consumer}`;
   await store.database.record([{ at, actor, action: 'accept-loss', target, letterId: '', eventId: null, eventType: null }]);
   const accepted = { positions: {}, startedAt: 0, acceptedAt: at.getTime() };
-  await store.update((account) => ({ ...account, witnesses: { ...account.witnesses, [service]: accepted } }));
+  await store.update((missing) => ({ ...missing, witnesses: { ...missing.witnesses, [service]: accepted } }));
 };
 
 const readUnhandled = async ({ store, publisher, lost }: Finding, eventId: string | undefined): Promise<readonly EventKey[]> => {

@@ -1,7 +1,7 @@
 import { type EventKey, findCheckpointBefore, readEventKeys, readPublishedKeys } from '@ordermill/eventing/internal';
 import type { RabbitMqBroker } from '../rabbitmq/broker.js';
 import {
-  type Account,
+  type MissingEvents,
   afterReadingLetters,
   afterSighting,
   checksUntilLost,
@@ -35,7 +35,7 @@ interface Check extends Pick<Sighting, 'isConclusive'> {
 
 /** With more waiting messages than this, a check that cannot be conclusive is not worth its load on the database. */
 const maxWaiting = 1_000;
-/** Events that wait in a table are safe from the broker. So an account forgets those beyond this number, and a backlog there cannot fill it. */
+/** Events that wait in a table are safe from the broker. So a record forgets those beyond this number, and a backlog there cannot fill it. */
 const maxStored = 10_000;
 /** How long one check reads the log of one publisher. The next check continues there. */
 const maxReadMs = 5_000;
@@ -48,53 +48,57 @@ export class Comparison {
   constructor(private readonly options: ComparisonOptions) {}
 
   /** Adds new events last, because the length of the queue says nothing about events that were published after it was read. */
-  async run(stored: Account): Promise<Account> {
+  async run(stored: MissingEvents): Promise<MissingEvents> {
     const { subscription, publishers, broker, intervalMs } = this.options;
     const lists = await readLists(subscription);
-    let account = continueWatch(stored, lists, publishers);
-    if (account.entries.length > 0) {
+    let missing = continueWatch(stored, lists, publishers);
+    if (missing.entries.length > 0) {
       const traffic = await readTraffic(subscription, broker);
       // Several consoles must not judge much sooner than one.
-      const isDue = Math.abs(traffic.at - (account.samples?.at(-1)?.at ?? 0)) >= 0.75 * intervalMs;
+      const isDue = Math.abs(traffic.at - (missing.samples?.at(-1)?.at ?? 0)) >= 0.75 * intervalMs;
       const isConclusive = isDue && traffic.isAttached && lists.isKnown;
       if (!isConclusive && traffic.waiting > maxWaiting) return stored;
-      account = await this.judgeEntries(account, { traffic, lists, isConclusive });
+      missing = await this.judgeEntries(missing, { traffic, lists, isConclusive });
     }
-    for (const publisher of publishers) account = await this.addNewEvents(account, publisher, lists);
-    // The account of a consumer that lacks nothing does not change by itself, so an idle system writes nothing.
-    return account.entries.length > 0 ? { ...account, watchedAt: lists.readAt } : { ...account, samples: [] };
+    for (const publisher of publishers) missing = await this.addNewEvents(missing, publisher, lists);
+    // The record of a consumer that lacks nothing does not change by itself, so an idle system writes nothing.
+    return missing.entries.length > 0 ? { ...missing, watchedAt: lists.readAt } : { ...missing, samples: [] };
   }
 
-  private async judgeEntries(stored: Account, check: Check): Promise<Account> {
+  private async judgeEntries(stored: MissingEvents, check: Check): Promise<MissingEvents> {
     const { publishers, intervalMs } = this.options;
     const { traffic, lists } = check;
-    let account = traffic.isEmpty ? { ...stored, deliveredUntil: traffic.at } : stored;
-    for (const publisher of publishers) account = await this.lookForEntries(account, publisher, check);
+    let missing = traffic.isEmpty ? { ...stored, deliveredUntil: traffic.at } : stored;
+    for (const publisher of publishers) missing = await this.lookForEntries(missing, publisher, check);
     // A console that reads none of the publishers must not use up the turn of one that does.
-    if (!check.isConclusive || this.eventIds.size === 0) return account;
+    if (!check.isConclusive || this.eventIds.size === 0) return missing;
 
     const { at, waiting, retries, deadLetters } = traffic;
     const { unlisted } = lists;
-    const { deliveredUntil = 0 } = account;
-    account = addSample(account, { at, waiting, retries, deadLetters, unlisted, deliveredUntil }, intervalMs);
-    const unseen = [...account.unseen, countRetries(traffic) + unlisted].slice(-checksUntilLost);
-    account = { ...account, judgedAt: at, unseen };
+    const { deliveredUntil = 0 } = missing;
+    missing = addSample(missing, { at, waiting, retries, deadLetters, unlisted, deliveredUntil }, intervalMs);
+    const unseen = [...missing.unseen, countRetries(traffic) + unlisted].slice(-checksUntilLost);
+    missing = { ...missing, judgedAt: at, unseen };
     // Each read counts as a delivery of every dead letter, so the queue is read only before an alarm, or if letters may have left it.
     const isAlarmNear =
-      this.findLosses(account).length > 0 ||
-      (findUndecided(account).length > 0 && traffic.deadLetters !== account.letters.length);
-    if (isAlarmNear || haveLettersChanged(account, traffic)) account = await this.lookInDeadLetters(account, traffic);
-    return markEntries(account, this.findLosses(account), 'lost');
+      this.findLosses(missing).length > 0 ||
+      (findUndecided(missing).length > 0 && traffic.deadLetters !== missing.letters.length);
+    if (isAlarmNear || haveLettersChanged(missing, traffic)) missing = await this.lookInDeadLetters(missing, traffic);
+    return markEntries(missing, this.findLosses(missing), 'lost');
   }
 
   /** Leaves out the entries of publishers that are down, because they may have been handled since they were last looked for. */
-  private findLosses(account: Account): readonly Entry[] {
-    const entries = account.entries.filter((entry) => this.eventIds.has(keyOf(entry)));
-    return findNewLosses({ ...account, entries }, this.options.intervalMs);
+  private findLosses(missing: MissingEvents): readonly Entry[] {
+    const entries = missing.entries.filter((entry) => this.eventIds.has(keyOf(entry)));
+    return findNewLosses({ ...missing, entries }, this.options.intervalMs);
   }
 
   /** Removes the entries that were handled or dropped, or can no longer be judged, and notes where the others are. */
-  private async lookForEntries(stored: Account, publisher: Publisher, { lists, isConclusive }: Check): Promise<Account> {
+  private async lookForEntries(
+    stored: MissingEvents,
+    publisher: Publisher,
+    { lists, isConclusive }: Check,
+  ): Promise<MissingEvents> {
     const { subscription } = this.options;
     const { database } = publisher;
     const own = new Map(
@@ -110,9 +114,9 @@ export class Comparison {
     );
     const unhandled = await keepUnhandled(subscription, expected);
     const handled = without(expected, unhandled);
-    const account = await this.noteDeliveries(stored, publisher, handled);
-    const entries = account.entries.filter((entry) => entry.publisher !== database.service);
-    if (unhandled.length === 0) return { ...account, entries };
+    const missing = await this.noteDeliveries(stored, publisher, handled);
+    const entries = missing.entries.filter((entry) => entry.publisher !== database.service);
+    if (unhandled.length === 0) return { ...missing, entries };
 
     const tables = await searchTables(subscription, publisher, unhandled);
     const isReplaying = lost.size > 0 && (await isSendingAgain(publisher, subscription));
@@ -130,41 +134,45 @@ export class Comparison {
       if (place === 'stored' && storedCount > maxStored) continue;
 
       const isOvertaken = overtaken ? overtaken.has(position) : entry.checks > 0;
-      const hasLeftQueue = isOvertaken || (entry.since ?? Infinity) < (account.deliveredUntil ?? 0);
+      const hasLeftQueue = isOvertaken || (entry.since ?? Infinity) < (missing.deliveredUntil ?? 0);
       this.eventIds.set(keyOf(entry), id);
       entries.push(afterSighting(entry, { place, hasLeftQueue, isConclusive, isReplaying }));
     }
-    return { ...account, entries };
+    return { ...missing, entries };
   }
 
   /** A handled event was behind everything that the queue held when the event was appended to its log. */
-  private async noteDeliveries(account: Account, publisher: Publisher, handled: readonly EventKey[]): Promise<Account> {
-    if (account.entries.length === 0) return account;
+  private async noteDeliveries(
+    missing: MissingEvents,
+    publisher: Publisher,
+    handled: readonly EventKey[],
+  ): Promise<MissingEvents> {
+    if (missing.entries.length === 0) return missing;
     const appendedAt = await findLastDelivery(this.options.subscription, handled);
-    return { ...account, deliveredUntil: Math.max(account.deliveredUntil ?? 0, appendedAt - publisher.clockOffsetMs) };
+    return { ...missing, deliveredUntil: Math.max(missing.deliveredUntil ?? 0, appendedAt - publisher.clockOffsetMs) };
   }
 
-  private async lookInDeadLetters(account: Account, { deadLetters: length }: Traffic): Promise<Account> {
+  private async lookInDeadLetters(missing: MissingEvents, { deadLetters: length }: Traffic): Promise<MissingEvents> {
     const { broker, subscription } = this.options;
     // It also reads a queue that looks empty, because another console's read hides the letters for a moment.
     const letterIds = await broker?.deadLetters.readEventIds(subscription.consumer);
     // An entry whose publisher is down becomes a suspect, and is looked for again later.
     const isLetter = (entry: Entry): boolean => letterIds?.has(this.eventIds.get(keyOf(entry)) ?? '') === true;
-    const entries = account.entries.map((entry) => afterReadingLetters(entry, isLetter(entry)));
-    return { ...account, entries, letters: { length, unread: letterIds ? 0 : length } };
+    const entries = missing.entries.map((entry) => afterReadingLetters(entry, isLetter(entry)));
+    return { ...missing, entries, letters: { length, unread: letterIds ? 0 : length } };
   }
 
-  private async addNewEvents(stored: Account, publisher: Publisher, lists: Lists): Promise<Account> {
-    let account = stored;
+  private async addNewEvents(stored: MissingEvents, publisher: Publisher, lists: Lists): Promise<MissingEvents> {
+    let missing = stored;
     const { subscription } = this.options;
     const { database } = publisher;
     const { service } = database;
     const patterns = subscription.bindings.map(({ pattern }) => pattern);
-    const entries = new Map(account.entries.map((entry) => [keyOf(entry), entry]));
-    let cursor = Object.hasOwn(account.cursors, service) ? account.cursors[service] : undefined;
+    const entries = new Map(missing.entries.map((entry) => [keyOf(entry), entry]));
+    let cursor = Object.hasOwn(missing.cursors, service) ? missing.cursors[service] : undefined;
     cursor ??= await findCheckpointBefore(database, findBeginning(publisher, subscription));
     // Events that follow one that still waits have not been delivered either, however late they are found.
-    const newest = account.entries.findLast((entry) => entry.publisher === service);
+    const newest = missing.entries.findLast((entry) => entry.publisher === service);
     const isBehindBacklog = newest?.returned === 'never' && newest.checks === 0;
 
     const deadline = performance.now() + maxReadMs;
@@ -172,19 +180,19 @@ export class Comparison {
       const page = await readPublishedKeys(database, { service, patterns, after: cursor });
       const expected = page.events.filter((event) => isExpected(event, publisher, subscription));
       const unhandled = await keepUnhandled(subscription, expected);
-      account = await this.noteDeliveries(account, publisher, without(expected, unhandled));
+      missing = await this.noteDeliveries(missing, publisher, without(expected, unhandled));
       for (const event of unhandled) {
         const { position, id, time } = event;
         let returned: Entry['returned'] = 'unknown';
         if (lists.returned.has(id)) returned = 'yes';
-        else if (isBehindBacklog || isWatchedFromStart(event, publisher, account, lists)) returned = 'never';
+        else if (isBehindBacklog || isWatchedFromStart(event, publisher, missing, lists)) returned = 'never';
         const entry: Entry = { publisher: service, position, time, state: 'suspect', checks: 0, since: Date.now(), returned };
         entries.set(keyOf(entry), entry);
       }
       cursor = page.reached;
       if (!cursor.next) break;
     }
-    return { ...account, entries: [...entries.values()], cursors: { ...account.cursors, [service]: cursor } };
+    return { ...missing, entries: [...entries.values()], cursors: { ...missing.cursors, [service]: cursor } };
   }
 }
 
@@ -212,10 +220,10 @@ const findOvertaken = (events: readonly EventKey[], head: EventKey): ReadonlySet
   return new Set(earlier.map(({ position }) => position));
 };
 
-const haveLettersChanged = (account: Account, { deadLetters }: Traffic): boolean => {
+const haveLettersChanged = (missing: MissingEvents, { deadLetters }: Traffic): boolean => {
   const reliesOnLetters =
-    account.letters.unread > 0 || account.entries.some((entry) => entry.state === 'dead letter' || isLost(entry));
-  return reliesOnLetters && deadLetters !== account.letters.length;
+    missing.letters.unread > 0 || missing.entries.some((entry) => entry.state === 'dead letter' || isLost(entry));
+  return reliesOnLetters && deadLetters !== missing.letters.length;
 };
 
 /** The events of a replay that has just ended get two minutes to arrive, before they can be resent again. */

@@ -1,19 +1,19 @@
-// What the accounts have found, for `status`, the list and the metrics. Nothing here starts a check.
+// What the checks have found, for `status`, the list and the metrics. Nothing here starts a check.
 import type { LostEvent, LostEventList, LostEventQuery, SystemProblem } from '@ordermill/contracts/library';
 import { readEventKeys } from '@ordermill/eventing/internal';
 import { invalidField } from '@ordermill/kernel';
 import { serviceOf } from '../dead-letters.js';
 import type { ServiceDatabase } from '../service-database.js';
 import { findByName, readAll } from '../services.js';
-import { type Account, checksUntilLost, type Entry, isLost, maxEntries } from './missing-events.js';
-import type { AccountStore } from './missing-events-store.js';
-import type { Accounts } from './loss-checker.js';
+import { type MissingEvents, checksUntilLost, type Entry, isLost, maxEntries } from './missing-events.js';
+import type { MissingEventsStore } from './missing-events-store.js';
+import type { LossChecker } from './loss-checker.js';
 import { listMissing } from './log-witnesses.js';
 import { findUndecided } from './verdict.js';
 
 /** What is wrong between one consumer and one publisher. */
 export interface Finding {
-  readonly store: AccountStore;
+  readonly store: MissingEventsStore;
   readonly publisher: ServiceDatabase;
   readonly lost: readonly Entry[];
   /** The ids of handled events that the publisher's log lacks. */
@@ -22,15 +22,15 @@ export interface Finding {
 
 /** Throws `invalid_request` for an unknown name, so that a typing error does not read as "nothing is lost". */
 export const readFindings = async (
-  accounts: Accounts,
+  checker: LossChecker,
   { consumer, publisher }: Pick<LostEventQuery, 'consumer' | 'publisher'>,
 ): Promise<{ readonly findings: readonly Finding[]; readonly unavailable: readonly string[] }> => {
-  const { databases } = accounts.options;
+  const { databases } = checker.options;
   const publishers = choose('publisher', databases, publisher, ({ service }) => service);
   const services = choose('consumer', databases, consumer && serviceOf(consumer), ({ service }) => service);
   const { results, unavailable } = await readAll(services, async (database) => {
     const findings: Finding[] = [];
-    for (const store of choose('consumer', await accounts.storesOf(database), consumer, (each) => each.consumer))
+    for (const store of choose('consumer', await checker.storesOf(database), consumer, (each) => each.consumer))
       findings.push(...findingsIn(store, (await store.load()).account, publishers));
     return findings;
   });
@@ -44,16 +44,20 @@ const choose = <Item>(field: string, items: readonly Item[], name: string | unde
   return [found];
 };
 
-const findingsIn = (store: AccountStore, account: Account, publishers: readonly ServiceDatabase[]): readonly Finding[] =>
+const findingsIn = (
+  store: MissingEventsStore,
+  missing: MissingEvents,
+  publishers: readonly ServiceDatabase[],
+): readonly Finding[] =>
   publishers.map((publisher) => ({
     store,
     publisher,
-    lost: account.entries.filter((entry) => entry.publisher === publisher.service && isLost(entry)),
-    unlogged: listMissing(account.witnesses[publisher.service]),
+    lost: missing.entries.filter((entry) => entry.publisher === publisher.service && isLost(entry)),
+    unlogged: listMissing(missing.witnesses[publisher.service]),
   }));
 
-export const listLostEvents = async (accounts: Accounts, query: LostEventQuery): Promise<LostEventList> => {
-  const { findings, unavailable } = await readFindings(accounts, query);
+export const listLostEvents = async (checker: LossChecker, query: LostEventQuery): Promise<LostEventList> => {
+  const { findings, unavailable } = await readFindings(checker, query);
   const list: LostEventList = { data: [], totals: [], logsBehind: [], unavailable: [...unavailable] };
   for (const finding of findings) {
     const names = { consumer: finding.store.consumer, publisher: finding.publisher.service };
@@ -67,7 +71,7 @@ export const listLostEvents = async (accounts: Accounts, query: LostEventQuery):
   return { ...list, data: list.data.toSorted((a, b) => a.time.localeCompare(b.time)).slice(0, query.limit) };
 };
 
-const isOrdered = async ({ database, consumer }: AccountStore): Promise<boolean> => {
+const isOrdered = async ({ database, consumer }: MissingEventsStore): Promise<boolean> => {
   const rows = await database.query({
     text: 'select 1 from eventing.consumers where consumer = $1 and ordered',
     values: [consumer],
@@ -89,35 +93,39 @@ const readOldest = async ({ store, publisher, lost }: Finding, limit: number): P
   }));
 };
 
-/** The problems that the accounts of one service's consumers show. */
-export const readAccountProblems = async (accounts: Accounts, database: ServiceDatabase): Promise<readonly SystemProblem[]> => {
+/** The problems that the records of one service's consumers show. */
+export const readLossProblems = async (checker: LossChecker, database: ServiceDatabase): Promise<readonly SystemProblem[]> => {
   const problems: SystemProblem[] = [];
-  for (const store of await accounts.storesOf(database)) {
-    const { account } = await store.load();
-    const findings = findingsIn(store, account, accounts.options.databases);
+  for (const store of await checker.storesOf(database)) {
+    const { account: missing } = await store.load();
+    const findings = findingsIn(store, missing, checker.options.databases);
     const losses = findings.filter(({ lost }) => lost.length > 0);
-    if (losses.length > 0) problems.push(await describeLoss(store, account, losses));
+    if (losses.length > 0) problems.push(await describeLoss(store, missing, losses));
     problems.push(...findings.filter(({ unlogged }) => unlogged.length > 0).map(describeLogBehind));
-    const undecided = findUndecided(account).length;
+    const undecided = findUndecided(missing).length;
     if (undecided > 0) problems.push(describeUnchecked(store.consumer, explainUndecided(undecided)));
-    if (isFull(account))
+    if (isFull(missing))
       problems.push(
         describeUnchecked(store.consumer, `${counted(maxEntries, 'earlier event')} are lost, waiting or dead letters`),
       );
   }
-  const failure = accounts.failures.get(database.service);
+  const failure = checker.failures.get(database.service);
   if (failure && failure.checks >= checksUntilLost) problems.push(describeUnchecked(database.service, failure.reason));
   return problems;
 };
 
-/** A backlog can fill an account too, but that stops no check, because the oldest events leave the account as they are handled. */
-const isFull = ({ entries, samples = [] }: Account): boolean => {
+/** A backlog can fill a record too, but that stops no check, because the oldest events leave the record as they are handled. */
+const isFull = ({ entries, samples = [] }: MissingEvents): boolean => {
   const recent = samples.slice(-checksUntilLost);
   const hasBacklog = recent.some(({ waiting }) => waiting > maxEntries / 2);
   return entries.length >= maxEntries && recent.length === checksUntilLost && !hasBacklog;
 };
 
-const describeLoss = async (store: AccountStore, account: Account, losses: readonly Finding[]): Promise<SystemProblem> => {
+const describeLoss = async (
+  store: MissingEventsStore,
+  missing: MissingEvents,
+  losses: readonly Finding[],
+): Promise<SystemProblem> => {
   const entries = losses.flatMap(({ lost }) => lost);
   const publishers = losses.map(({ publisher }) => publisher.service).join(' and ');
   const sentences = [`It never handled ${counted(entries.length, 'event')} from ${publishers}.`];
@@ -128,7 +136,7 @@ const describeLoss = async (store: AccountStore, account: Account, losses: reado
   else if (await hasHandledSince(store, findOldestTime(entries)))
     sentences.push('A queue was probably purged, unbound or replaced, or another program reads it.');
   else sentences.push('It has finished nothing since, so either an instance has stalled, or its queue has lost messages.');
-  const unseen = (account.unseen.at(-1) ?? 0) + account.letters.unread;
+  const unseen = (missing.unseen.at(-1) ?? 0) + missing.letters.unread;
   if (unseen > 0) sentences.push(`The count may include ${counted(unseen, 'message')} in retry or dead-letter queues.`);
   return { service: store.consumer, code: 'events_lost', severity: 'error', message: sentences.join(' ') };
 };
@@ -153,7 +161,7 @@ const readReplayFailure = async ({ store, publisher, lost }: Finding): Promise<r
   );
 };
 
-const hasHandledSince = async ({ database, consumer }: AccountStore, time: number): Promise<boolean> => {
+const hasHandledSince = async ({ database, consumer }: MissingEventsStore, time: number): Promise<boolean> => {
   const rows = await database.query({
     text: `select 1 from ${await database.handledMessages()} where service = $1 and handled_at > $2 limit 1`,
     values: [consumer, new Date(time)],
@@ -181,8 +189,8 @@ const describeUnchecked = (service: string, reason: string): SystemProblem => ({
 });
 
 /** Whether an instance has held an event for a minute. RabbitMQ leaves such events out of the length of a queue. */
-export const holdsOldEvent = async (accounts: Accounts, database: ServiceDatabase, consumer: string): Promise<boolean> => {
-  const store = (await accounts.storesOf(database)).find((each) => each.consumer === consumer);
+export const holdsOldEvent = async (checker: LossChecker, database: ServiceDatabase, consumer: string): Promise<boolean> => {
+  const store = (await checker.storesOf(database)).find((each) => each.consumer === consumer);
   const entries = store ? (await store.load()).account.entries : [];
   return entries.some(({ state, checks }) => state === 'in flight' && checks >= 2);
 };

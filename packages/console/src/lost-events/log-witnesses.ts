@@ -2,7 +2,7 @@
 // lacks its witnesses, the publisher's database was replaced or went back in time.
 import { isOwner, type ServiceDatabase } from '../service-database.js';
 import type { Witnesses } from './missing-events.js';
-import type { AccountStore } from './missing-events-store.js';
+import type { MissingEventsStore } from './missing-events-store.js';
 
 export interface PermanentLog {
   readonly database: ServiceDatabase;
@@ -29,7 +29,11 @@ export const listMissing = (witnesses: Witnesses | undefined): readonly string[]
  * After a restore, new events soon become the newest ones. So this also checks the witnesses of the previous check, and the last event from
  * before the publisher's start.
  */
-export const checkWitnesses = async (consumer: AccountStore, log: PermanentLog, previous?: Witnesses): Promise<Witnesses> => {
+export const checkWitnesses = async (
+  consumer: MissingEventsStore,
+  log: PermanentLog,
+  previous?: Witnesses,
+): Promise<Witnesses> => {
   const { startedAt } = log;
   // Searching for an event that is not there is slow, and pointless until the service starts on another database.
   if (listMissing(previous).length > 0 && previous?.startedAt === startedAt) return previous;
@@ -51,7 +55,7 @@ const firstIdAt = (time: number): string => {
 const timeOfId = (id: string): Date => new Date(Number.parseInt(id.replace('-', '').slice(0, 12), 16));
 
 const readNewestHandled = async (
-  { database, consumer }: AccountStore,
+  { database, consumer }: MissingEventsStore,
   log: PermanentLog,
   since: number,
 ): Promise<readonly string[]> => {

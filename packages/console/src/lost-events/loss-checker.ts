@@ -3,13 +3,13 @@ import type { Broker } from '../dead-letters.js';
 import { InProcessBroker } from '../in-process.js';
 import { RabbitMqBroker } from '../rabbitmq/broker.js';
 import type { ServiceDatabase } from '../service-database.js';
-import type { Account } from './missing-events.js';
-import { AccountStore } from './missing-events-store.js';
+import type { MissingEvents } from './missing-events.js';
+import { MissingEventsStore } from './missing-events-store.js';
 import { Comparison } from './comparison.js';
 import { checkWitnesses, listMissing, type PermanentLog, readPermanentLog } from './log-witnesses.js';
 import { type Publisher, reaches, readPublisher, readSubscription } from './subscription.js';
 
-interface AccountsOptions {
+interface LossCheckerOptions {
   readonly databases: readonly ServiceDatabase[];
   readonly broker: Broker | undefined;
   /** See `Application`. */
@@ -28,16 +28,16 @@ interface Source {
 
 const defaultIntervalMs = 20_000;
 
-/** Keeps the accounts of all consumers up to date, in the background. */
-export class Accounts {
+/** Checks all consumers for lost events in the background, and stores what each of them lacks. */
+export class LossChecker {
   /** By service: why its checks fail, and how many in a row have failed. */
   failures: ReadonlyMap<string, { readonly reason: string; readonly checks: number }> = new Map();
-  private readonly stores = new Map<string, AccountStore>();
+  private readonly stores = new Map<string, MissingEventsStore>();
   private readonly intervalMs: number;
   private timer: NodeJS.Timeout | undefined;
   private checking: Promise<void> | undefined;
 
-  constructor(readonly options: AccountsOptions) {
+  constructor(readonly options: LossCheckerOptions) {
     this.intervalMs = options.intervalMs ?? defaultIntervalMs;
   }
 
@@ -56,9 +56,9 @@ export class Accounts {
     return this.checking;
   }
 
-  async storesOf(database: ServiceDatabase): Promise<readonly AccountStore[]> {
+  async storesOf(database: ServiceDatabase): Promise<readonly MissingEventsStore[]> {
     return (await database.consumers()).map(({ consumer }) => {
-      const store = this.stores.get(consumer) ?? new AccountStore(database, consumer, this.options.readOnly ?? false);
+      const store = this.stores.get(consumer) ?? new MissingEventsStore(database, consumer, this.options.readOnly ?? false);
       this.stores.set(consumer, store);
       return store;
     });
@@ -96,8 +96,8 @@ export class Accounts {
     return { publisher, log };
   }
 
-  /** Is every published event in the inbox? If another console saves the account first, its result counts. */
-  private async checkInbox(store: AccountStore, sources: readonly Source[]): Promise<void> {
+  /** Is every published event in the inbox? If another console saves the record first, its result counts. */
+  private async checkInbox(store: MissingEventsStore, sources: readonly Source[]): Promise<void> {
     const subscription = await readSubscription(store.database, store.consumer, this.options.namespace);
     if (!subscription) return;
     const usesRabbitMq = subscription.transport === 'rabbitmq';
@@ -114,24 +114,24 @@ export class Accounts {
   }
 
   /** Are the newest events of the inbox in the logs? */
-  private async checkLogs(store: AccountStore, sources: readonly Source[]): Promise<void> {
+  private async checkLogs(store: MissingEventsStore, sources: readonly Source[]): Promise<void> {
     const logs = sources.flatMap(({ log }) => log ?? []).filter(({ database }) => database !== store.database);
     if (logs.length === 0) return;
     const loaded = await store.load();
-    let { account } = loaded;
+    let { account: missing } = loaded;
     for (const log of logs) {
       const { service } = log.database;
-      const previous = account.witnesses[service];
+      const previous = missing.witnesses[service];
       const witnesses = await checkWitnesses(store, log, previous);
       // Another database gives the same positions to other events, so the comparison starts again.
-      if (listMissing(witnesses).length !== listMissing(previous).length) account = withoutPublisher(account, service);
-      account = { ...account, witnesses: { ...account.witnesses, [service]: witnesses } };
+      if (listMissing(witnesses).length !== listMissing(previous).length) missing = withoutPublisher(missing, service);
+      missing = { ...missing, witnesses: { ...missing.witnesses, [service]: witnesses } };
     }
-    await store.save(loaded, account);
+    await store.save(loaded, missing);
   }
 }
 
-const withoutPublisher = (account: Account, service: string): Account => {
-  const { [service]: _cursor, ...cursors } = account.cursors;
-  return { ...account, cursors, entries: account.entries.filter(({ publisher }) => publisher !== service) };
+const withoutPublisher = (missing: MissingEvents, service: string): MissingEvents => {
+  const { [service]: _cursor, ...cursors } = missing.cursors;
+  return { ...missing, cursors, entries: missing.entries.filter(({ publisher }) => publisher !== service) };
 };

@@ -1,20 +1,21 @@
 import { randomUUID } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { type ServiceDatabase, withoutAccess } from '../service-database.js';
-import { type Account, emptyAccount } from './missing-events.js';
+import { type MissingEvents, nothingMissing } from './missing-events.js';
 
-export interface LoadedAccount {
-  readonly account: Account;
-  /** The revision of the stored row from which the account stems, or null if there was no row. */
+export interface Loaded {
+  /** Named after its column. */
+  readonly account: MissingEvents;
+  /** The revision of the stored row from which the record stems, or null if there was no row. */
   readonly revision: string | null;
 }
 
 /**
- * Keeps a consumer's account in the consumer's database, so that it outlasts the console and is restored together with the inbox. A console
- * that may only read continues from the stored account in memory, until another console stores a newer one.
+ * Keeps the record of a consumer's missing events in the consumer's database, so that it outlasts the console and is restored together with the inbox. A console
+ * that may only read continues from the stored record in memory, until another console stores a newer one.
  */
-export class AccountStore {
-  private known: LoadedAccount = { account: emptyAccount, revision: null };
+export class MissingEventsStore {
+  private known: Loaded = { account: nothingMissing, revision: null };
 
   constructor(
     readonly database: ServiceDatabase,
@@ -22,23 +23,23 @@ export class AccountStore {
     private readonly readOnly: boolean,
   ) {}
 
-  async load(): Promise<LoadedAccount> {
+  async load(): Promise<Loaded> {
     const { known } = this;
     const [row] = await this.database
-      .query<{ revision: string; account: Account | null }>({
+      .query<{ revision: string; account: MissingEvents | null }>({
         text: `select revision, case when revision is distinct from $2::uuid then account end as account
                from eventing.consumer_accounts where consumer = $1`,
         values: [this.consumer, known.revision],
       })
       .catch(withoutAccess);
     const revision = row?.revision ?? null;
-    // An account that was saved during the query is newer than the row.
-    if (revision !== known.revision && this.known === known) this.known = { revision, account: row?.account ?? emptyAccount };
+    // A record that was saved during the query is newer than the row.
+    if (revision !== known.revision && this.known === known) this.known = { revision, account: row?.account ?? nothingMissing };
     return this.known;
   }
 
-  /** Resolves with false, and saves nothing, if the account has changed since it was loaded. */
-  async save(loaded: LoadedAccount, account: Account): Promise<boolean> {
+  /** Resolves with false, and saves nothing, if the record has changed since it was loaded. */
+  async save(loaded: Loaded, account: MissingEvents): Promise<boolean> {
     if (isDeepStrictEqual(loaded.account, account)) return true;
     if (this.readOnly || !(await this.mayWrite())) {
       if (this.known !== loaded) return false;
@@ -56,8 +57,8 @@ export class AccountStore {
     return saved.length > 0;
   }
 
-  /** Applies a change to the newest account. */
-  async update(change: (account: Account) => Account): Promise<void> {
+  /** Applies a change to the newest record. */
+  async update(change: (account: MissingEvents) => MissingEvents): Promise<void> {
     let loaded = await this.load();
     while (!(await this.save(loaded, change(loaded.account)))) loaded = await this.load();
   }

@@ -1,9 +1,9 @@
-// The account of a consumer lists the published events that its inbox lacks, and says where each of them was last seen. verdict.ts decides which
-// are lost. A console of 0.7.0 can share the stored account, and leaves out the optional fields.
+// The record of one consumer: the published events that its inbox lacks, and where each of them was last seen. verdict.ts decides which are
+// lost. A console of 0.7.0 can share the stored record, and does not write the optional fields.
 import type { Checkpoint } from '@ordermill/eventing/internal';
 
 /** All times are in milliseconds since 1970. */
-export interface Account {
+export interface MissingEvents {
   /** How far each publisher's log has been compared with the inbox. */
   readonly cursors: Readonly<Record<string, Checkpoint>>;
   readonly entries: readonly Entry[];
@@ -40,7 +40,7 @@ export interface Sample {
   readonly deadLetters: number;
 }
 
-/** An event is stored by its position, not by its id or subject, so an account has no personal data. */
+/** An event is stored by its position, not by its id or subject, so a record has no personal data. */
 export interface Entry {
   readonly publisher: string;
   readonly position: string;
@@ -65,7 +65,7 @@ export interface Witnesses {
   readonly acceptedAt: number;
 }
 
-export const emptyAccount: Account = {
+export const nothingMissing: MissingEvents = {
   cursors: {},
   entries: [],
   judgedAt: 0,
@@ -82,7 +82,7 @@ export const checksUntilLost = 6;
 
 export const maxChecks = 2 * checksUntilLost;
 
-/** The comparison waits while an account has this many entries, which limits its memory and the work of a check. */
+/** The comparison waits while a record has this many entries, which limits its memory and the work of a check. */
 export const maxEntries = 50_000;
 
 export interface Sighting {
@@ -119,10 +119,10 @@ const withState = (entry: Entry, state: Entry['state']): Entry => {
   return state === 'suspect' || state === 'in flight' ? changed : { ...changed, returned: 'yes' };
 };
 
-/** Gives some entries of an account another state. */
-export const markEntries = (account: Account, chosen: readonly Entry[], state: Entry['state']): Account => {
+/** Gives some entries of a record another state. */
+export const markEntries = (missing: MissingEvents, chosen: readonly Entry[], state: Entry['state']): MissingEvents => {
   const keys = new Set(chosen.map(keyOf));
-  return { ...account, entries: account.entries.map((entry) => (keys.has(keyOf(entry)) ? withState(entry, state) : entry)) };
+  return { ...missing, entries: missing.entries.map((entry) => (keys.has(keyOf(entry)) ? withState(entry, state) : entry)) };
 };
 
 export const keyOf = ({ publisher, position }: Pick<Entry, 'publisher' | 'position'>): string => `${publisher} ${position}`;

@@ -1,7 +1,7 @@
 // When a missing event counts as lost. RabbitMQ can only count the messages in its queues, so there are two rules: a quick one for events that no
 // instance has retried, and a slow one that counts the retries.
 import { defaultRetryPolicy } from '@ordermill/eventing/internal';
-import { type Account, checksUntilLost, type Entry, maxChecks, type Sample } from './missing-events.js';
+import { type MissingEvents, checksUntilLost, type Entry, maxChecks, type Sample } from './missing-events.js';
 
 /** After a restart, RabbitMQ can hold due retries out of sight for 180 seconds, which are nine checks. */
 export const checksOfPatience = 10;
@@ -9,13 +9,13 @@ export const checksOfPatience = 10;
 const maxSamples = 100;
 
 /** The suspects that are lost, unless they are in the dead-letter queue. `intervalMs` is the time between two checks. */
-export const findNewLosses = (account: Account, intervalMs: number): readonly Entry[] => {
-  const suspects = account.entries.filter(({ state }) => state === 'suspect');
-  return [...new Set([...findNeverRetried(suspects, account), ...findSurplus(suspects, account, intervalMs)])];
+export const findNewLosses = (missing: MissingEvents, intervalMs: number): readonly Entry[] => {
+  const suspects = missing.entries.filter(({ state }) => state === 'suspect');
+  return [...new Set([...findNeverRetried(suspects, missing), ...findSurplus(suspects, missing, intervalMs)])];
 };
 
 /** An event that was never returned is in no retry queue. So once it has left the consumer's queue, only an instance or the dead-letter queue can have it. */
-const findNeverRetried = (suspects: readonly Entry[], { samples = [], letters }: Account): readonly Entry[] => {
+const findNeverRetried = (suspects: readonly Entry[], { samples = [], letters }: MissingEvents): readonly Entry[] => {
   const overdue = suspects.filter(({ returned, checks }) => returned === 'never' && checks >= checksUntilLost);
   return overdue.length > highest(samples, ({ unlisted }) => unlisted) + countUnreadLetters(samples, letters) ? overdue : [];
 };
@@ -25,11 +25,11 @@ const findNeverRetried = (suspects: readonly Entry[], { samples = [], letters }:
  * missing for longer than a queue's delay, it is not in that queue either, because its instance would have listed it on its return. So the
  * suspects are counted once for each delay, and short retries of other events cannot hide a loss.
  */
-const findSurplus = (suspects: readonly Entry[], account: Account, intervalMs: number): readonly Entry[] => {
-  const window = findWindow(account, intervalMs);
+const findSurplus = (suspects: readonly Entry[], missing: MissingEvents, intervalMs: number): readonly Entry[] => {
+  const window = findWindow(missing, intervalMs);
   const [start] = window;
   if (!start) return [];
-  const { disturbedAt = 0, letters } = account;
+  const { disturbedAt = 0, letters } = missing;
   const isMissingFor = (delay: number, { since = Infinity }: Entry): boolean => {
     if (delay === 0) return since < start.deliveredUntil;
     // Jitter lengthens a delay. The window is one check longer than it must be, which covers the jitter of a short delay.
@@ -50,7 +50,7 @@ const findSurplus = (suspects: readonly Entry[], account: Account, intervalMs: n
  * The events that a backlog leaves undecided. They have left the queue and are in no retry queue, but an instance may have returned them to the end
  * of the backlog unnoticed, for example as it stopped. `findSurplus` decides once the consumer has come that far.
  */
-export const findUndecided = ({ entries, samples = [], letters }: Account): readonly Entry[] => {
+export const findUndecided = ({ entries, samples = [], letters }: MissingEvents): readonly Entry[] => {
   const overdue = entries.filter(
     ({ state, returned, checks }) => state === 'suspect' && returned === 'unknown' && checks >= maxChecks,
   );
@@ -63,7 +63,7 @@ export const findUndecided = ({ entries, samples = [], letters }: Account): read
  * The newest samples, going back far enough that two kinds of retries which are in no count must have arrived since: those that RabbitMQ hid
  * after a restart, and those that had returned to the end of a backlog. Empty if there are not enough samples yet.
  */
-const findWindow = ({ samples = [], deliveredUntil = 0 }: Account, intervalMs: number): readonly Sample[] => {
+const findWindow = ({ samples = [], deliveredUntil = 0 }: MissingEvents, intervalMs: number): readonly Sample[] => {
   const now = samples.at(-1)?.at ?? 0;
   // Several consoles check a little more often than one, so the time must have passed too.
   const latest = Math.min(now - (checksOfPatience - 0.5) * intervalMs, deliveredUntil);
@@ -72,15 +72,15 @@ const findWindow = ({ samples = [], deliveredUntil = 0 }: Account, intervalMs: n
 };
 
 /** Keeps the samples that a later window can need. During a long backlog, those in the middle are merged. */
-export const addSample = (account: Account, sample: Sample, intervalMs: number): Account => {
-  const all = [...(account.samples ?? []), sample];
-  const window = findWindow({ ...account, samples: all }, intervalMs);
+export const addSample = (missing: MissingEvents, sample: Sample, intervalMs: number): MissingEvents => {
+  const all = [...(missing.samples ?? []), sample];
+  const window = findWindow({ ...missing, samples: all }, intervalMs);
   const samples = window.length > 0 ? window : all;
   const middle = maxSamples / 2;
   const [first, second] = samples.slice(middle);
-  if (samples.length <= maxSamples || !first || !second) return { ...account, samples };
+  if (samples.length <= maxSamples || !first || !second) return { ...missing, samples };
   const fuller = countRetries(second) > countRetries(first) ? second : first;
-  return { ...account, samples: samples.toSpliced(middle, 2, { ...first, retries: fuller.retries }) };
+  return { ...missing, samples: samples.toSpliced(middle, 2, { ...first, retries: fuller.retries }) };
 };
 
 /** The messages in the retry queues whose delay is longer than `minDelay`. */
@@ -88,7 +88,7 @@ export const countRetries = ({ retries }: Pick<Sample, 'retries'>, minDelay = -1
   retries.filter(({ delay }) => delay > minDelay).reduce((sum, { count }) => sum + count, 0);
 
 /** The dead letters that the console could not read, and those that have left their queue during these samples, and may wait in the backlog. */
-const countUnreadLetters = (samples: readonly Sample[], { unread }: Account['letters']): number =>
+const countUnreadLetters = (samples: readonly Sample[], { unread }: MissingEvents['letters']): number =>
   unread + highest(samples, ({ deadLetters }) => deadLetters) - (samples.at(-1)?.deadLetters ?? 0);
 
 const highest = (samples: readonly Sample[], count: (sample: Sample) => number): number => Math.max(0, ...samples.map(count));

@@ -1,7 +1,7 @@
 // Each instance lists the messages that it has given back to RabbitMQ within the last minute. If the checks have read these lists without a gap since
 // an event was published, and none of them named the event, then it is in no retry queue.
 import { type EventKey, readInFlight } from '@ordermill/eventing/internal';
-import type { Account, Entry } from './missing-events.js';
+import type { MissingEvents, Entry } from './missing-events.js';
 import type { Publisher, Subscription } from './subscription.js';
 
 /** A list covers 60 seconds, and can be 15 seconds old when it is read. */
@@ -38,22 +38,26 @@ export const readLists = async ({ database, consumer, transport, startedAt }: Su
  * Notes which events may have been returned unnoticed: all of them after a gap in the lists, and those whose publisher does not answer, because
  * this check cannot compare them with the lists.
  */
-export const continueWatch = (account: Account, { readAt, identity }: Lists, publishers: readonly Publisher[]): Account => {
-  const hasGap = account.entries.length > 0 && readAt - (account.watchedAt ?? 0) > maxGapMs;
-  const isDisturbed = hasGap || identity === undefined || identity !== account.lists;
+export const continueWatch = (
+  missing: MissingEvents,
+  { readAt, identity }: Lists,
+  publishers: readonly Publisher[],
+): MissingEvents => {
+  const hasGap = missing.entries.length > 0 && readAt - (missing.watchedAt ?? 0) > maxGapMs;
+  const isDisturbed = hasGap || identity === undefined || identity !== missing.lists;
   const readable = new Set(publishers.map(({ database }) => database.service));
-  const entries = account.entries.map((entry): Entry => {
+  const entries = missing.entries.map((entry): Entry => {
     const { since = readAt, returned = 'unknown', state, checks } = entry;
     // An instance cannot return an event that had left the queue, and that no instance held, two checks ago.
     const wasGone = state === 'suspect' && checks >= 2;
     const isUncertain = returned === 'never' && !wasGone && (isDisturbed || !readable.has(entry.publisher));
     return { ...entry, since, returned: isUncertain ? 'unknown' : returned };
   });
-  return isDisturbed ? { ...account, entries, lists: identity ?? '', disturbedAt: readAt } : { ...account, entries };
+  return isDisturbed ? { ...missing, entries, lists: identity ?? '', disturbedAt: readAt } : { ...missing, entries };
 };
 
 /** Whether the lists cover the whole life of an event that a check has only just found. */
-export const isWatchedFromStart = (event: EventKey, publisher: Publisher, account: Account, { readAt }: Lists): boolean => {
-  const { disturbedAt = 0 } = account;
+export const isWatchedFromStart = (event: EventKey, publisher: Publisher, missing: MissingEvents, { readAt }: Lists): boolean => {
+  const { disturbedAt = 0 } = missing;
   return event.appendedAt - publisher.clockOffsetMs > Math.max(disturbedAt, readAt - maxGapMs);
 };

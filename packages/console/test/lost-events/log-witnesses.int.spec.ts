@@ -1,15 +1,15 @@
 import { expect } from 'chai';
 import { v7 as uuid } from 'uuid';
-import { Accounts } from '../../src/lost-events/loss-checker.js';
+import { LossChecker } from '../../src/lost-events/loss-checker.js';
 import { acceptLoss } from '../../src/lost-events/actions.js';
-import { readAccountProblems } from '../../src/lost-events/findings.js';
+import { readLossProblems } from '../../src/lost-events/findings.js';
 import { ServiceDatabase } from '../../src/service-database.js';
 import { openTeam, type Team } from '../support/team.js';
 
 describe('A log that is never deleted', () => {
   let team: Team;
   let databases: readonly [order: ServiceDatabase, billing: ServiceDatabase];
-  let accounts: Accounts;
+  let checker: LossChecker;
 
   before(async () => {
     team = await openTeam();
@@ -22,7 +22,7 @@ describe('A log that is never deleted', () => {
     await team.pool.query(`alter table eventing.event_log alter service set default 'order';
                            truncate eventing.event_log, eventing.inbox, eventing.consumer_accounts`);
     await startOrderService(60);
-    accounts = new Accounts({ databases, broker: undefined, namespace: team.namespace, keepsLog: (name) => name === 'order' });
+    checker = new LossChecker({ databases, broker: undefined, namespace: team.namespace, keepsLog: (name) => name === 'order' });
   });
   after(async () => {
     await Promise.all(databases.map((database) => database.close()));
@@ -44,9 +44,9 @@ describe('A log that is never deleted', () => {
   };
   const restoreEmptyBackup = () => team.pool.query('truncate eventing.event_log restart identity');
   const findProblems = async (): Promise<string> => {
-    await accounts.check();
-    expect([...accounts.failures]).to.deep.equal([]);
-    return (await readAccountProblems(accounts, databases[1])).map(({ service, code }) => `${service}: ${code}`).join();
+    await checker.check();
+    expect([...checker.failures]).to.deep.equal([]);
+    return (await readLossProblems(checker, databases[1])).map(({ service, code }) => `${service}: ${code}`).join();
   };
 
   it('is behind after a failover that no restart follows, although newer events have taken the lost positions', async () => {
@@ -74,8 +74,8 @@ describe('A log that is never deleted', () => {
     await handleEvent(30);
     await restoreEmptyBackup();
     await findProblems();
-    expect((await acceptLoss(accounts, { problem: 'events_lost' }, 'ann')).acceptedLogs).to.deep.equal([]);
-    expect((await acceptLoss(accounts, {}, 'ann')).acceptedLogs).to.deep.equal(['order']);
+    expect((await acceptLoss(checker, { problem: 'events_lost' }, 'ann')).acceptedLogs).to.deep.equal([]);
+    expect((await acceptLoss(checker, {}, 'ann')).acceptedLogs).to.deep.equal(['order']);
     expect(await findProblems()).to.equal('');
     await handleEvent(0);
     await restoreEmptyBackup();

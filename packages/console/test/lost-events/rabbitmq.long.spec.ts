@@ -6,13 +6,13 @@ import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import sinon from 'sinon';
 import { isDiscarded } from '../../src/journey.js';
-import { Accounts } from '../../src/lost-events/loss-checker.js';
+import { LossChecker } from '../../src/lost-events/loss-checker.js';
 import { checksOfPatience } from '../../src/lost-events/verdict.js';
-import { type AccountedServices, openAccountedServices } from '../support/checked-services.js';
+import { type CheckedServices, openCheckedServices } from '../support/checked-services.js';
 import { privateRabbitmq } from '../support/rabbitmq.js';
 
-describe('The account of events on RabbitMQ', () => {
-  let system: AccountedServices;
+describe('The check for lost events on RabbitMQ', () => {
+  let system: CheckedServices;
   let release: (() => void) | undefined;
   let brokerUrl: string;
   let otherHostUrl: string;
@@ -25,7 +25,7 @@ describe('The account of events on RabbitMQ', () => {
     otherHostUrl = new URL('/elsewhere', node.url).href;
   });
   beforeEach(async () => {
-    system = await openAccountedServices(brokerUrl, otherHostUrl);
+    system = await openCheckedServices(brokerUrl, otherHostUrl);
   });
   afterEach(async () => {
     release?.();
@@ -78,7 +78,7 @@ describe('The account of events on RabbitMQ', () => {
       if (isFirstAttempt && failingOnce.includes(id)) fail();
     });
     await until(async () => (await readInFlight(system.databases[1], 'mail.send'))?.returned, Boolean, { timeoutMs: 30_000 });
-    await system.openAccounts().check();
+    await system.openChecker().check();
     return {
       /** Lets this many attempts end, and waits until the next one has begun. */
       pass: async (attempts: number): Promise<void> => {
@@ -255,7 +255,7 @@ describe('The account of events on RabbitMQ', () => {
       const gate = await consumeOneByOne();
       await system.publish(['twice', ...numbered('waiting', 4)]);
       await gate.pass(1);
-      await system.openAccounts().check();
+      await system.openChecker().check();
       await system.publish(['twice']);
       expect(await system.findLost()).to.deep.equal([]);
       await gate.open(5);
@@ -273,7 +273,7 @@ describe('The account of events on RabbitMQ', () => {
         await append(['slow and last']);
       });
       await system.untilPublished();
-      await system.openAccounts().check();
+      await system.openChecker().check();
       await gate.pass(1);
       expect(await system.findLost()).to.deep.equal([]);
       await gate.open(6);
@@ -331,7 +331,7 @@ describe('The account of events on RabbitMQ', () => {
     await system.publish(numbered('waiting', 1_200));
     expect(await system.findLost()).to.deep.equal([]);
     await gate.pass(2);
-    await system.openAccounts().check();
+    await system.openChecker().check();
     await gate.pass(1);
     expect(await system.findLost()).to.deep.equal(['lost']);
   });
@@ -341,11 +341,11 @@ describe('The account of events on RabbitMQ', () => {
     await system.lose('lost');
     const gate = await consumeOneByOne();
     await system.publish(numbered('waiting', 2));
-    const accounts = system.openAccounts();
+    const checker = system.openChecker();
     for (const id of numbered('later', checksOfPatience + 6)) {
       await system.publish([id]);
       await gate.pass(1);
-      await accounts.check();
+      await checker.check();
     }
     expect(await system.lengthOf()).to.equal(1);
     expect(await readLossProblems()).to.have.length(1);
@@ -357,7 +357,7 @@ describe('The account of events on RabbitMQ', () => {
     await system.lose('lost');
     const gate = await consumeOneByOne();
     await system.publish(numbered('waiting', 5));
-    await system.openAccounts().check();
+    await system.openChecker().check();
     await gate.pass(1);
     expect(await system.findLost()).to.deep.equal([]);
     const problems = await system.ops.list<SystemProblem>('/problems');
@@ -388,7 +388,7 @@ describe('The account of events on RabbitMQ', () => {
     expect(await system.findLost()).to.deep.equal(['a']);
     expect((await readLossProblems())[0]?.message).to.include('The replay of crm failed: it has no queue.');
     expect((await system.ops.call('POST', '/lost-events/resend', {})).body).to.include({ resent: 1 });
-    await system.openAccounts().check();
+    await system.openChecker().check();
     expect((await readLossProblems())[0]?.message).to.include('Sending again was requested');
   });
 
@@ -397,7 +397,7 @@ describe('The account of events on RabbitMQ', () => {
     await fromPg(system.pools.crm).transaction(async (tx) => {
       await system.crm().publish(tx, { type: 'user.created', subject: 'late', eventId: 'late', data: {} });
       await handle('a');
-      await system.openAccounts().check();
+      await system.openChecker().check();
       await system.restartPublisher({ broker: otherHostUrl });
     });
     await system.untilPublished();
@@ -407,8 +407,8 @@ describe('The account of events on RabbitMQ', () => {
   it('reads a dead-letter queue once, and again when it was purged', async () => {
     const read = sinon.spy(system.broker.deadLetters, 'readEventIds');
     await makeDeadLetter();
-    const accounts = system.openAccounts();
-    while (!read.called) await accounts.check();
+    const checker = system.openChecker();
+    while (!read.called) await checker.check();
     await system.untilLength('.dlq', 1);
     expect(await system.findLost()).to.deep.equal([]);
     expect(read.callCount).to.equal(1);
@@ -475,9 +475,9 @@ describe('The account of events on RabbitMQ', () => {
     await earlier.stop();
     await system.consume({}, undefined, ['user.*']);
     await system.restartPublisher({ broker: 'postgres' });
-    await system.openAccounts().check();
+    await system.openChecker().check();
     await system.restartPublisher();
-    await new Accounts({ databases: system.databases, broker: undefined, namespace: 'other' }).check();
+    await new LossChecker({ databases: system.databases, broker: undefined, namespace: 'other' }).check();
     expect(await system.findLost()).to.deep.equal(['a']);
   });
 
@@ -500,7 +500,7 @@ describe('The account of events on RabbitMQ', () => {
   it('keeps its findings in memory if it may only read', async () => {
     await system.consume();
     await system.lose('a');
-    expect(await system.findLost(system.openAccounts(true))).to.deep.equal(['a']);
+    expect(await system.findLost(system.openChecker(true))).to.deep.equal(['a']);
     expect(await system.ops.list('/lost-events')).to.deep.equal([]);
   });
 });

@@ -1,5 +1,11 @@
 import { expect } from 'chai';
-import { type Account, checksUntilLost, emptyAccount, type Entry, type Sample } from '../../src/lost-events/missing-events.js';
+import {
+  type MissingEvents,
+  checksUntilLost,
+  nothingMissing,
+  type Entry,
+  type Sample,
+} from '../../src/lost-events/missing-events.js';
 import { addSample, findNewLosses } from '../../src/lost-events/verdict.js';
 
 describe('An event that was found nowhere', () => {
@@ -34,21 +40,21 @@ describe('An event that was found nowhere', () => {
       const now = checks * spacing;
       const deliveredUntil = (now - lag) * 1_000;
       const queues = Object.entries(retries(now)).map(([delay, count]) => ({ delay: Number(delay) * 1_000, count }));
-      const checked: Account = {
-        ...emptyAccount,
+      const checked: MissingEvents = {
+        ...nothingMissing,
         disturbedAt: disturbedAt * 1_000,
         samples,
         deliveredUntil,
         entries: [{ ...suspect, returned, checks: Math.min(checks, checksUntilLost) }],
       };
-      const account = addSample(
+      const missing = addSample(
         checked,
         { at: now * 1_000, deliveredUntil, waiting: lag, retries: queues, unlisted: 0, deadLetters: letters(now) },
         intervalMs,
       );
-      samples = account.samples ?? [];
+      samples = missing.samples ?? [];
       expect(samples).to.have.length.at.most(100);
-      if (findNewLosses(account, intervalMs).length > 0) return now;
+      if (findNewLosses(missing, intervalMs).length > 0) return now;
     }
     return undefined;
   };
@@ -102,6 +108,6 @@ describe('An event that was found nowhere', () => {
 
   it('is not lost while a dead letter that the console could not read can explain it', () => {
     const entries: Entry[] = [{ ...suspect, returned: 'never', checks: checksUntilLost }];
-    expect(findNewLosses({ ...emptyAccount, entries, letters: { length: 1, unread: 1 } }, intervalMs)).to.deep.equal([]);
+    expect(findNewLosses({ ...nothingMissing, entries, letters: { length: 1, unread: 1 } }, intervalMs)).to.deep.equal([]);
   });
 });

@@ -6,7 +6,7 @@ import { until } from '@ordermill/testbed';
 import { connect } from 'amqplib';
 import { expect } from 'chai';
 import pg from 'pg';
-import { Accounts } from '../../src/lost-events/loss-checker.js';
+import { LossChecker } from '../../src/lost-events/loss-checker.js';
 import { listLostEvents } from '../../src/lost-events/findings.js';
 import { checksOfPatience } from '../../src/lost-events/verdict.js';
 import { RabbitMqBroker } from '../../src/rabbitmq/broker.js';
@@ -16,10 +16,10 @@ import { openConsole } from './console.js';
 type Service = Eventing<pg.PoolClient>;
 type Options = Partial<Pick<EventingOptions<pg.PoolClient, undefined>, 'broker' | 'encode' | 'retention' | 'namespace'>>;
 
-export type AccountedServices = Awaited<ReturnType<typeof openAccountedServices>>;
+export type CheckedServices = Awaited<ReturnType<typeof openCheckedServices>>;
 
 /** The publisher `crm` and the consumer `mail.send` on RabbitMQ, each with its own database. An event's id is also its subject. */
-export const openAccountedServices = async (brokerUrl: string, otherHostUrl: string) => {
+export const openCheckedServices = async (brokerUrl: string, otherHostUrl: string) => {
   const namespace = `team-${randomUUID()}`;
   const urls = { crm: await createEmptyDatabase(), mail: await createEmptyDatabase() };
   const pools = { crm: new pg.Pool({ connectionString: urls.crm }), mail: new pg.Pool({ connectionString: urls.mail }) };
@@ -59,7 +59,8 @@ export const openAccountedServices = async (brokerUrl: string, otherHostUrl: str
     await append(ids, type);
     await untilPublished();
   };
-  const openAccounts = (readOnly = false): Accounts => new Accounts({ databases, broker, namespace, readOnly, intervalMs: 0 });
+  const openChecker = (readOnly = false): LossChecker =>
+    new LossChecker({ databases, broker, namespace, readOnly, intervalMs: 0 });
   const lengthOf = async (suffix = ''): Promise<number> => (await channel.checkQueue(queue + suffix)).messageCount;
 
   return {
@@ -75,7 +76,7 @@ export const openAccountedServices = async (brokerUrl: string, otherHostUrl: str
     append,
     publish,
     untilPublished,
-    openAccounts,
+    openChecker,
     lengthOf,
     crm: () => crm,
     restartPublisher,
@@ -101,12 +102,12 @@ export const openAccountedServices = async (brokerUrl: string, otherHostUrl: str
     /** Waits until a table of the consumer has a row. */
     untilRow: (from: string) => until(async () => (await pools.mail.query(`select from eventing.${from}`)).rows.length > 0),
     /** Runs more checks than a loss needs, by default in a console that has just started. Resolves with the ids of the lost events. */
-    findLost: async (accounts = openAccounts()): Promise<readonly string[]> => {
+    findLost: async (checker = openChecker()): Promise<readonly string[]> => {
       for (let check = 0; check < checksOfPatience + 3; check += 1) {
-        await accounts.check();
-        expect([...accounts.failures]).to.deep.equal([]);
+        await checker.check();
+        expect([...checker.failures]).to.deep.equal([]);
       }
-      return (await listLostEvents(accounts, { limit: 100 })).data.map(({ eventId }) => eventId);
+      return (await listLostEvents(checker, { limit: 100 })).data.map(({ eventId }) => eventId);
     },
     close: async (): Promise<void> => {
       await Promise.all(started.map((service) => service.stop()));

@@ -1,8 +1,8 @@
-import { type Accounts, readFindings } from '@ordermill/console/internal';
+import { type LossChecker, readFindings } from '@ordermill/console/internal';
 import { withDeadline } from '@ordermill/eventing/internal';
 import { Gauge, register } from 'prom-client';
 
-const measured = new Set<Accounts>();
+const measured = new Set<LossChecker>();
 /** A silent database must not make the whole scrape time out. */
 const timeoutMs = 5_000;
 
@@ -14,7 +14,7 @@ register.registerMetric(
     registers: [],
     async collect() {
       // Without its database, a consumer has no value. Its service has an alert for that.
-      const reading = Promise.all([...measured].map((accounts) => readFindings(accounts, {}))).catch(() => []);
+      const reading = Promise.all([...measured].map((checker) => readFindings(checker, {}))).catch(() => []);
       const results = await withDeadline(reading, timeoutMs, () => []);
       this.reset();
       for (const { store, lost, unlogged } of results.flatMap(({ findings }) => findings)) {
@@ -25,8 +25,8 @@ register.registerMetric(
   }),
 );
 
-/** Adds the findings of these accounts to the metrics of this process, until `closing` is aborted. */
-export const measureLosses = (accounts: Accounts, closing: AbortSignal): void => {
-  measured.add(accounts);
-  closing.addEventListener('abort', () => measured.delete(accounts));
+/** Adds the findings of this checker to the metrics of this process, until `closing` is aborted. */
+export const measureLosses = (checker: LossChecker, closing: AbortSignal): void => {
+  measured.add(checker);
+  closing.addEventListener('abort', () => measured.delete(checker));
 };

@@ -37,7 +37,7 @@ const shopExtension =
     return {
       application: isShop ? shopApplication(databases, warnings, checkBroker) : anyApplication,
       routes: [...(isShop ? [userRoutes(sources, expectWritable)] : []), ...(crashTest ? [crashTestRoutes(crashTest)] : [])],
-      onAccounts: (accounts) => measureLosses(accounts, closing.signal),
+      onAccounts: (checker) => measureLosses(checker, closing.signal),
       close: () => {
         closing.abort();
         stopMeasuring();

@@ -1,7 +1,7 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { RabbitMqBroker } from '@ordermill/console';
-import { Accounts, ServiceDatabase } from '@ordermill/console/internal';
+import { LossChecker, ServiceDatabase } from '@ordermill/console/internal';
 import { createEventing } from '@ordermill/eventing';
 import { fromPg } from '@ordermill/eventing/pg';
 import { until } from '@ordermill/testbed';
@@ -42,17 +42,17 @@ const startService = async (bench: Bench, newEvents: number, oldEvents: number) 
   await eventing.start();
 
   const database = new ServiceDatabase('crm', url);
-  const accounts = new Accounts({ databases: [database], broker: new RabbitMqBroker([bench.brokerUrl], namespace), namespace });
-  /** Resolves with whether the account has reached the end of the log, and lacks no event. */
+  const checker = new LossChecker({ databases: [database], broker: new RabbitMqBroker([bench.brokerUrl], namespace), namespace });
+  /** Resolves with whether the check has reached the end of the log, and lacks no event. */
   const check = async (): Promise<boolean> => {
-    await accounts.check();
-    const [store] = await accounts.storesOf(database);
+    await checker.check();
+    const [store] = await checker.storesOf(database);
     const stored = (await store?.load())?.account;
     return stored?.entries.length === 0 && Number(stored.cursors['crm']?.last.newest) === oldEvents + handled;
   };
   const timeCheck = async (): Promise<number> => {
     const began = performance.now();
-    if (!(await check())) throw new Error(`the check did not finish: ${JSON.stringify([...accounts.failures])}`);
+    if (!(await check())) throw new Error(`the check did not finish: ${JSON.stringify([...checker.failures])}`);
     return performance.now() - began;
   };
   await until(check, { goal: 'the old events are checked', timeoutMs: 300_000 });
