@@ -133,6 +133,7 @@ export class Comparison {
       if (place === 'stored') storedCount += 1;
       if (place === 'stored' && storedCount > maxStored) continue;
 
+      // If no handled event shows the consumer's progress, the earlier answer stays: a suspect has checks only once it has left the queue.
       const isOvertaken = overtaken ? overtaken.has(position) : entry.checks > 0;
       const hasLeftQueue = isOvertaken || (entry.since ?? Infinity) < (missing.deliveredUntil ?? 0);
       this.eventIds.set(keyOf(entry), id);
@@ -141,7 +142,7 @@ export class Comparison {
     return { ...missing, entries };
   }
 
-  /** A handled event was behind everything that the queue held when the event was appended to its log. */
+  /** The queue delivers in order. So once an event is handled, every message that was queued before the event was appended has been delivered too. */
   private async noteDeliveries(
     missing: MissingEvents,
     publisher: Publisher,

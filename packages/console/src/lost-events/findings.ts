@@ -106,7 +106,10 @@ export const readLossProblems = async (checker: LossChecker, database: ServiceDa
     if (undecided > 0) problems.push(describeUnchecked(store.consumer, explainUndecided(undecided)));
     if (isFull(missing))
       problems.push(
-        describeUnchecked(store.consumer, `${counted(maxEntries, 'earlier event')} are lost, waiting or dead letters`),
+        describeUnchecked(
+          store.consumer,
+          `${counted(maxEntries, 'earlier event')} are lost, waiting for a retry, or dead letters`,
+        ),
       );
   }
   const failure = checker.failures.get(database.service);

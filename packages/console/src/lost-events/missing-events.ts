@@ -9,7 +9,7 @@ export interface MissingEvents {
   readonly entries: readonly Entry[];
   /** The time of the last conclusive check, which keeps a console of 0.7.0 from judging again at once. */
   readonly judgedAt: number;
-  /** For each of the last checks, how many messages the broker held whose events are unknown, such as those in retry queues. */
+  /** For each recent check, the messages in retry queues plus those that instances did not list. The verdict uses `samples` instead. */
   readonly unseen: readonly number[];
   /** What the recent conclusive checks have counted, oldest first. */
   readonly samples?: readonly Sample[];
@@ -50,9 +50,12 @@ export interface Entry {
   readonly state: 'in flight' | 'stored' | 'dead letter' | 'suspect' | 'lost' | 'resent';
   /** How many conclusive checks have found it in this state, up to `maxChecks`. For a suspect, they count once it has left the queue. */
   readonly checks: number;
-  /** When it was first missed, or last seen. */
+  /** When it entered its current state, or was last listed as returned. */
   readonly since?: number;
-  /** Whether the event may have come to the queue again after its first delivery, as a retry or a resent event does. See watch.ts. */
+  /**
+   * Whether the event was queued again after its first delivery. `never`: the instances' lists show that it was not. `unknown`: the lists have a gap.
+   * `yes`: it was retried, stored, dead-lettered or reported as lost, and so may arrive out of order. See watch.ts.
+   */
   readonly returned?: 'never' | 'unknown' | 'yes';
 }
 

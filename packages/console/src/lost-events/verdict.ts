@@ -3,29 +3,31 @@
 import { defaultRetryPolicy } from '@ordermill/eventing/internal';
 import { type MissingEvents, checksUntilLost, type Entry, maxChecks, type Sample } from './missing-events.js';
 
-/** After a restart, RabbitMQ can hold due retries out of sight for 180 seconds, which are nine checks. */
-export const checksOfPatience = 10;
+/** After a restart, RabbitMQ can leave due retries out of every count for 180 seconds, or nine checks. The window is one check longer. */
+export const minWindowChecks = 10;
 
 const maxSamples = 100;
 
 /** The suspects that are lost, unless they are in the dead-letter queue. `intervalMs` is the time between two checks. */
 export const findNewLosses = (missing: MissingEvents, intervalMs: number): readonly Entry[] => {
   const suspects = missing.entries.filter(({ state }) => state === 'suspect');
-  return [...new Set([...findNeverRetried(suspects, missing), ...findSurplus(suspects, missing, intervalMs)])];
+  return [...new Set([...findNeverRetried(suspects, missing), ...findByCounting(suspects, missing, intervalMs)])];
 };
 
-/** An event that was never returned is in no retry queue. So once it has left the consumer's queue, only an instance or the dead-letter queue can have it. */
+/** The quick rule. An event that was never returned is in no retry queue. So once it has left the consumer's queue, only an instance or the dead-letter queue can have it. */
 const findNeverRetried = (suspects: readonly Entry[], { samples = [], letters }: MissingEvents): readonly Entry[] => {
   const overdue = suspects.filter(({ returned, checks }) => returned === 'never' && checks >= checksUntilLost);
   return overdue.length > highest(samples, ({ unlisted }) => unlisted) + countUnreadLetters(samples, letters) ? overdue : [];
 };
 
 /**
- * An event that was already missing at the start of the window, and has not turned up since, can only be in a retry queue. If it had been
- * missing for longer than a queue's delay, it is not in that queue either, because its instance would have listed it on its return. So the
- * suspects are counted once for each delay, and short retries of other events cannot hide a loss.
+ * The counting rule. An event that was missing throughout the window is either lost or in a retry queue. So if there are more such events than
+ * retries, some are lost, and all are reported, because nothing tells them apart.
+ *
+ * An event that has been missing for longer than a queue's delay is not in that queue, because its instance would have listed it on its return. So
+ * the events are counted once for each delay, and short retries of other events cannot hide a loss.
  */
-const findSurplus = (suspects: readonly Entry[], missing: MissingEvents, intervalMs: number): readonly Entry[] => {
+const findByCounting = (suspects: readonly Entry[], missing: MissingEvents, intervalMs: number): readonly Entry[] => {
   const window = findWindow(missing, intervalMs);
   const [start] = window;
   if (!start) return [];
@@ -48,7 +50,7 @@ const findSurplus = (suspects: readonly Entry[], missing: MissingEvents, interva
 
 /**
  * The events that a backlog leaves undecided. They have left the queue and are in no retry queue, but an instance may have returned them to the end
- * of the backlog unnoticed, for example as it stopped. `findSurplus` decides once the consumer has come that far.
+ * of the backlog unnoticed, for example as it stopped. `findByCounting` decides once the consumer has come that far.
  */
 export const findUndecided = ({ entries, samples = [], letters }: MissingEvents): readonly Entry[] => {
   const overdue = entries.filter(
@@ -66,8 +68,8 @@ export const findUndecided = ({ entries, samples = [], letters }: MissingEvents)
 const findWindow = ({ samples = [], deliveredUntil = 0 }: MissingEvents, intervalMs: number): readonly Sample[] => {
   const now = samples.at(-1)?.at ?? 0;
   // Several consoles check a little more often than one, so the time must have passed too.
-  const latest = Math.min(now - (checksOfPatience - 0.5) * intervalMs, deliveredUntil);
-  const start = samples.slice(0, -checksOfPatience).findLastIndex(({ at }) => at <= latest);
+  const latest = Math.min(now - (minWindowChecks - 0.5) * intervalMs, deliveredUntil);
+  const start = samples.slice(0, -minWindowChecks).findLastIndex(({ at }) => at <= latest);
   return start < 0 ? [] : samples.slice(start);
 };
 
@@ -79,8 +81,20 @@ export const addSample = (missing: MissingEvents, sample: Sample, intervalMs: nu
   const middle = maxSamples / 2;
   const [first, second] = samples.slice(middle);
   if (samples.length <= maxSamples || !first || !second) return { ...missing, samples };
-  const fuller = countRetries(second) > countRetries(first) ? second : first;
-  return { ...missing, samples: samples.toSpliced(middle, 2, { ...first, retries: fuller.retries }) };
+  return { ...missing, samples: samples.toSpliced(middle, 2, mergeSamples(first, second)) };
+};
+
+/** Keeps the higher of each count, so that a merge cannot cause an alarm. */
+const mergeSamples = (first: Sample, second: Sample): Sample => {
+  const counts = new Map<number, number>();
+  for (const { delay, count } of [...first.retries, ...second.retries])
+    counts.set(delay, Math.max(count, counts.get(delay) ?? 0));
+  return {
+    ...first,
+    retries: [...counts].map(([delay, count]) => ({ delay, count })),
+    unlisted: Math.max(first.unlisted, second.unlisted),
+    deadLetters: Math.max(first.deadLetters, second.deadLetters),
+  };
 };
 
 /** The messages in the retry queues whose delay is longer than `minDelay`. */

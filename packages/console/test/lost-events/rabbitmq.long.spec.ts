@@ -7,7 +7,7 @@ import { expect } from 'chai';
 import sinon from 'sinon';
 import { isDiscarded } from '../../src/journey.js';
 import { LossChecker } from '../../src/lost-events/loss-checker.js';
-import { checksOfPatience } from '../../src/lost-events/verdict.js';
+import { minWindowChecks } from '../../src/lost-events/verdict.js';
 import { type CheckedServices, openCheckedServices } from '../support/checked-services.js';
 import { privateRabbitmq } from '../support/rabbitmq.js';
 
@@ -342,7 +342,7 @@ describe('The check for lost events on RabbitMQ', () => {
     const gate = await consumeOneByOne();
     await system.publish(numbered('waiting', 2));
     const checker = system.openChecker();
-    for (const id of numbered('later', checksOfPatience + 6)) {
+    for (const id of numbered('later', minWindowChecks + 6)) {
       await system.publish([id]);
       await gate.pass(1);
       await checker.check();

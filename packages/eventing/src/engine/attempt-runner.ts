@@ -13,7 +13,7 @@ import type { SlowHandlers } from './slow-handlers.js';
 import type { TasksInFlight } from './tasks-in-flight.js';
 import { type DecodedTask, maxWaitForSlotMs, type Task } from './tasks.js';
 import type { TimerPriority } from './timer-priority.js';
-import { failuresOf, isStillExcused } from './uncounted-retries.js';
+import { failuresOf, isInGracePeriod } from './uncounted-retries.js';
 
 export interface AttemptRunnerOptions extends AttemptOptions {
   readonly policy: RetryPolicy;
@@ -171,7 +171,7 @@ export class AttemptRunner {
     if (retryAfter) return { type: 'retry-after', retryAfter };
     if (isLocked(error)) return { type: 'locked', error };
     if (await this.isOutage(error, attempt, outage())) return { type: 'outage', error };
-    if (error instanceof BookkeepingFailed && isStillExcused(this.options.policy, failuresOf(first)))
+    if (error instanceof BookkeepingFailed && isInGracePeriod(this.options.policy, failuresOf(first)))
       return { type: 'unrecorded', error };
     if (isPermanent) return { type: 'failed-permanently', error };
     if (error instanceof HandlerTimeout) return { type: 'timed-out', error };

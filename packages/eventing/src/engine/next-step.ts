@@ -14,7 +14,7 @@ export type AttemptResult =
   | { readonly type: 'retry-after'; readonly retryAfter: RetryAfter }
   /** Another transaction holds a lock that the attempt needs, or the database is unavailable. */
   | { readonly type: 'locked' | 'outage'; readonly error: unknown }
-  /** A statement of the library failed after the handler, and the message is still excused for that. */
+  /** A statement of the library failed after the handler, and the message's grace period of 10 minutes has not ended. */
   | { readonly type: 'unrecorded'; readonly error: unknown }
   | HandlerFailure;
 

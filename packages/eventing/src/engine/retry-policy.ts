@@ -2,7 +2,7 @@ import type { Failed, Failure, Message, Outcome, RetryPolicy } from '../core/por
 import { attemptsBefore } from './attempt-counts.js';
 import { describeError, permanentReason } from './failures.js';
 import { delayAfter } from './retry-delays.js';
-import { awaitNewerReplica, isStillExcused } from './uncounted-retries.js';
+import { awaitNewerReplica, isInGracePeriod } from './uncounted-retries.js';
 
 /** Three attempts in a row, and three more after each delay in milliseconds. The twelfth failure makes a dead letter. */
 export const defaultRetryPolicy: RetryPolicy = { immediateTries: 3, delays: [1_000, 10_000, 60_000], jitter: 0.2 };
@@ -19,7 +19,7 @@ export const afterError = (policy: RetryPolicy, error: unknown, attempts: number
     tries: attemptsBefore(policy, message) + attempts,
   };
 
-  if (permanent === 'unknown_type' && isStillExcused(policy, message)) {
+  if (permanent === 'unknown_type' && isInGracePeriod(policy, message)) {
     return awaitNewerReplica(policy, failure, isTimer) ?? deadLetter(policy, message, failure);
   }
   if (permanent) return deadLetter(policy, message, failure);

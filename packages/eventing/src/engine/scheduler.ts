@@ -38,7 +38,8 @@ const throttlePauses = { first: 100, longest: 10_000 };
  * - A batch is attempted as a whole, and split when it fails: into halves after an error, and into single events after a timeout. Only attempts
  *   of a single event count.
  * - A failed event is retried at once, then after each delay. Then it becomes a dead letter.
- * - Only a handler's own failure counts. During an outage the work is repeated, and so it is for 10 minutes if the library fails after a handler.
+ * - Only a handler's own failure counts. Attempts during a database outage do not. If the handler succeeds but the library cannot record that,
+ *   attempts do not count for the first 10 minutes.
  * - A message is postponed after RetryAfter, during a pause, and when it has waited for too long. A batch is postponed as a whole.
  */
 export class Scheduler {

@@ -44,7 +44,7 @@ export const failuresOf = ({ task: { message }, event }: DecodedTask): Failures 
 };
 
 /** An unknown type and a failure of the library's bookkeeping are excused for 10 minutes. Then they count, because the cause may be permanent. */
-export const isStillExcused = (policy: RetryPolicy, { failedDeliveries, firstFailedAt = new Date() }: Failures): boolean => {
+export const isInGracePeriod = (policy: RetryPolicy, { failedDeliveries, firstFailedAt = new Date() }: Failures): boolean => {
   // Time spent in the retry delays of earlier failures does not count as waiting.
   const delayedMs = longestRetryMs({ ...policy, delays: policy.delays.slice(0, failedDeliveries) });
   return Date.now() - firstFailedAt.getTime() < delayedMs + excusedMs;

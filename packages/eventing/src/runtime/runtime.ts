@@ -138,7 +138,7 @@ export class Runtime {
     if (mayPublish) await storeSettings(database, service, settingsOf(this.options));
   }
 
-  /** Starts to receive messages. */
+  /** Subscribes the consumers to the bus. */
   async attach(): Promise<void> {
     exportMetrics();
     this.removeGauges ??= addGauges(() => this.monitor.readGauges());
@@ -146,7 +146,7 @@ export class Runtime {
     await Promise.all(this.consumers.map((consumer) => consumer.attach()));
   }
 
-  /** Starts timers and publishing. */
+  /** Starts publishing, timers, retention and the reading of queues in the database. */
   start(): void {
     const { relay, parts, sampler, presence, reporter, consumers, pendingWork } = this;
     for (const part of [relay, ...parts, sampler, presence, reporter, ...consumers, pendingWork]) part?.start?.();

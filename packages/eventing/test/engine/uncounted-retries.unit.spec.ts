@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import type { Message } from '../../src/core/ports.js';
 import { defaultRetryPolicy } from '../../src/engine/retry-policy.js';
 import type { DecodedTask } from '../../src/engine/tasks.js';
-import { afterBookkeepingFailure, failuresOf, isStillExcused } from '../../src/engine/uncounted-retries.js';
+import { afterBookkeepingFailure, failuresOf, isInGracePeriod } from '../../src/engine/uncounted-retries.js';
 import { timerSource } from '../../src/core/event.js';
 
 const ago = (ms: number): Date => new Date(Date.now() - ms);
@@ -26,7 +26,7 @@ describe('After a failure of the bookkeeping', () => {
     const isExcusedAfter = (ms: number): boolean => {
       const message: Message = { body: new Uint8Array(), failedDeliveries: 0, redelivered: false };
       const timer = { task: { message }, event: { source: timerSource, time: ago(ms).toISOString() } } as DecodedTask;
-      return isStillExcused(defaultRetryPolicy, failuresOf(timer));
+      return isInGracePeriod(defaultRetryPolicy, failuresOf(timer));
     };
     expect([isExcusedAfter(540_000), isExcusedAfter(601_000)]).to.deep.equal([true, false]);
   });

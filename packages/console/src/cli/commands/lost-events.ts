@@ -73,7 +73,7 @@ const resend = async (session: Session, body: ResendLostBody): Promise<void> => 
   for (const consumer of new Set(totals.filter(({ ordered }) => ordered).map((each) => each.consumer)))
     warn(
       session,
-      `${consumer} is an ordered consumer, but these events will arrive after newer ones that it has already handled.`,
+      `${consumer} is an ordered consumer, but events that are resent to it will arrive after newer ones that it has already handled.`,
     );
 
   const result = await session.client.call(lostEventOperations.resendLostEvents, resendLostResponse, { body });

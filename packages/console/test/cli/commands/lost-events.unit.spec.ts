@@ -38,7 +38,7 @@ describe('ordermill lost-events', () => {
   it('warns that an ordered consumer gets the events late, before it resends them', async () => {
     api.answerWith([200, { ...list, totals: [{ ...route, count: 1, ordered: true }] }], [500, {}]);
     const { stderr } = await api.ordermill(['lost-events', 'resend']);
-    expect(stderr).to.include('payment is an ordered consumer, but these events will arrive after newer ones');
+    expect(stderr).to.include('payment is an ordered consumer, but events that are resent to it will arrive after newer ones');
   });
 
   it('prints its advice in the way in which it was called', async () => {

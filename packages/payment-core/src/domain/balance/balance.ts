@@ -14,7 +14,7 @@ import { correctionForRepayment } from './repaid-disputes.js';
 /** The money that paid an order, or the order's surpluses in one currency. */
 interface Account {
   readonly received: number;
-  /** What should go back to the customer: the sum of `dueLinesOf`. Negative if they have paid too little. */
+  /** What should go back to the customer: the sum of `dueLinesOf`, or all of a cancelled order or a surplus. Negative if they have paid too little. */
   readonly due: number;
   /** What has gone back, through refunds and lost disputes. */
   readonly paidBack: number;
@@ -31,7 +31,8 @@ export const balanceOf = (account: Account): number => sumLines(balanceLinesOf(a
 
 export const balanceLinesOf = ({ received, due, paidBack, unpaid, unpaidRepeats, owed }: Account) => {
   const dueOfReceived = Math.min(due, received);
-  // Unpaid refunds may or may not be paid, so they explain any amount between these two. They cannot take more than the shop still holds.
+  // Unpaid refunds explain a range of amounts. At least those that are not repeats will be paid, up to what the shop still holds. At most, the
+  // repeats and what is owed after late wins will be paid too.
   const explainsAtLeast = Math.min(unpaid - unpaidRepeats, Math.max(0, received - paidBack));
   const explainsAtMost = unpaid + owed;
   return {

@@ -3,18 +3,23 @@
 import { owedPartOf } from '../disputes/stored-disputes.js';
 import { firstPaymentOf, inMinorUnits, lostAmountOf, netRepaymentOf, type StoredPayment, sumOf } from '../payment.js';
 
-/** How a repayment changes what is due because of lost disputes. `dueWithoutDisputes` is the sum of the lines for intents and removed items. */
+/**
+ * How a repayment changes what is due because of lost disputes. `dueWithoutDisputes` is the sum of the lines for intents and removed items.
+ *
+ * If a dispute over 100 is lost and the customer pays 100 again, the loss already explains the 100 that are due, so the result is 0. If that
+ * dispute is then won, there is no loss any more, but the second payment must still go back, so the result is 100.
+ */
 export const correctionForRepayment = (payment: StoredPayment, dueWithoutDisputes: number): number => {
   const { repayment } = payment;
   if (!repayment) return 0;
   const lost = lostAmountOf(payment);
 
   // The customer has paid this much twice, so it is always due. The chargeback has returned it, but after a late win the shop must refund it.
-  const paidTwice = netRepaymentOf(payment);
+  const netRepayment = netRepaymentOf(payment);
 
   // Two parts of the losses must not count: intents that a loss has paid, which have their own line, and what banks took beyond the payment, which
   // is left out of `received`. The two overlap, so only the larger one is taken off.
-  const takenBeyondPayment = inMinorUnits(payment, repayment.amount) - paidTwice;
+  const takenBeyondPayment = inMinorUnits(payment, repayment.amount) - netRepayment;
   const countedLosses = lost - Math.max(repayment.intentsInLoss, takenBeyondPayment);
   const owedAfterWin = owedPartOf(payment, repayment.amount);
 
@@ -23,6 +28,6 @@ export const correctionForRepayment = (payment: StoredPayment, dueWithoutDispute
   const dueAtGateway = dueWithoutDisputes - sumOf(refundsByHand, payment.currency).minor;
   const restOfCharge = firstPaymentOf(payment).minor - dueAtGateway;
 
-  const dueForDisputes = Math.max(paidTwice, Math.min(countedLosses + owedAfterWin, restOfCharge));
+  const dueForDisputes = Math.max(netRepayment, Math.min(countedLosses + owedAfterWin, restOfCharge));
   return dueForDisputes - lost;
 };
