@@ -56,6 +56,8 @@ for (const { layout, mode, tag } of setups)
       if (mode !== 'direct') programOrSkip(this, 'pgbouncer');
       const serverUrl = await (layout === 'shared' ? ownPostgres() : sharedPostgres());
       server = new pg.Pool({ connectionString: serverUrl, max: 1, application_name: 'test' });
+      // `end` resolves before the connection has closed, so PostgreSQL can still terminate it when it is stopped next.
+      server.on('error', () => undefined);
       atEnd(() => server.end());
       directUrl = layout === 'shared' ? await rentDatabase(serverUrl) : serverUrl;
       const pooler = mode === 'direct' ? undefined : await startPgbouncer(directUrl, mode, 'default_pool_size = 18');

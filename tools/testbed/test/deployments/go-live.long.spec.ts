@@ -81,7 +81,7 @@ describe('A production shop that follows "Go live", with a private CA', () => {
     const postgres = await startPostgres(join(cwd, 'database'), { bin });
     closers.push(postgres.stop);
     serverUrl = postgres.url;
-    server = new pg.Pool({ connectionString: serverUrl, max: 1 });
+    server = new pg.Pool({ connectionString: serverUrl, max: 1 }).on('error', () => undefined);
     closers.push(() => server.end());
     const account = { PGHOST: '127.0.0.1', PGPORT: String(postgres.port), PGUSER: 'shop', PGPASSWORD: 'secret' };
     env = { ...npmSettings, ...account, PATH: `${bin}:${process.env['PATH']}` };
