@@ -127,7 +127,8 @@ export class Lifecycle<Tx> {
     for (const { name, handlers } of consumers.slice(1))
       if (!handlers.options.ordered && handlers.patterns.length > 0)
         await checkNoneHeld(withDeadlines(options.database), name, Boolean(options.broker));
-    const statements = (this.statements = closable(options.database));
+    const statements = closable(options.database);
+    this.statements = statements;
     const { bus, runtime } = assemble({
       ...this.setup,
       log: this.logOn(statements),

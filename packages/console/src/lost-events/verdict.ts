@@ -34,8 +34,9 @@ const findByCounting = (suspects: readonly Entry[], missing: MissingEvents, inte
   const { disturbedAt = 0, letters } = missing;
   const isMissingFor = (delay: number, { since = Infinity }: Entry): boolean => {
     if (delay === 0) return since < start.deliveredUntil;
-    // Jitter lengthens a delay. The window is one check longer than it must be, which covers the jitter of a short delay.
-    const longestStay = Math.max(delay, delay * (1 + defaultRetryPolicy.jitter) - intervalMs);
+    // Jitter lengthens a delay. The window is one check longer than it must be, so only the jitter beyond that check is added.
+    const jitterMs = delay * defaultRetryPolicy.jitter;
+    const longestStay = delay + Math.max(0, jitterMs - intervalMs);
     return Math.max(since, disturbedAt) + longestStay < start.deliveredUntil;
   };
 
