@@ -35,8 +35,11 @@ export interface Application {
   remembersAll(consumer: string): boolean;
   /** Whether a service never deletes its log, so that it must have every event that consumers have handled from it. */
   readonly keepsLog?: ((service: string) => boolean) | undefined;
-  /** Throws UnreadableMessage when the consumer cannot read an edited event, and a DomainError when the edit is forbidden. */
-  checkEdit(consumer: string, original: Uint8Array, edited: Uint8Array): void;
+  /**
+   * Throws UnreadableMessage when the consumer cannot read an edited event, and a DomainError when the edit is forbidden. `patterns` are those
+   * that the consumer has recorded.
+   */
+  checkEdit(consumer: string, original: Uint8Array, edited: Uint8Array, patterns?: readonly string[]): void;
   /** Whether the timers of a service must not be cancelled, or run before their time. */
   protectsTimers(service: string): boolean;
   /** Whether every handler of a service has a timeout, so that a slow one needs no operator. */

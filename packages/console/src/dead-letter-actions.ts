@@ -238,10 +238,11 @@ export class DeadLetterActions {
   }
 
   private async checkEdit({ database, consumer }: Place, letter: DeadLetter, edited: Uint8Array): Promise<void> {
+    const recorded = (await database.consumers()).find((each) => each.consumer === consumer);
     // Only the consumer of another exchange knows its format.
-    if ((await database.consumers()).some((each) => each.consumer === consumer && each.exchange !== null)) return;
+    if (recorded && recorded.exchange !== null) return;
     try {
-      (this.options.application ?? anyApplication).checkEdit(consumer, letter.body, edited);
+      (this.options.application ?? anyApplication).checkEdit(consumer, letter.body, edited, recorded?.patterns);
     } catch (error) {
       throw error instanceof UnreadableMessage ? invalidEvent(error.message) : error;
     }

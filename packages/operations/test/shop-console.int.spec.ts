@@ -22,7 +22,7 @@ describe('The console with the additions for the shop', () => {
   const startVoucher = async (): Promise<void> => {
     // createEventing refuses the name of a service of the shop in the default namespace.
     voucher = createEventing({ service: 'voucher', namespace: 'acme', database: fromPg(pool), broker: 'postgres' });
-    voucher.on('order.sent', () => undefined);
+    for (const type of ['order.sent', 'voucher.expired', 'club.joined']) voucher.on(type, () => undefined);
     await voucher.start();
   };
 
@@ -62,18 +62,18 @@ describe('The console with the additions for the shop', () => {
     expect((await ops.call('GET', '/audit')).body['data']).to.have.length(2);
   });
 
-  it('redrives an edited event only if it fits the catalog and keeps its identity', async () => {
-    await startVoucher();
+  /** Stores a dead letter of the voucher service. `redrive` sends it again with other fields, and resolves with the status and the code. */
+  const storeDeadLetter = async (type: string, data: object) => {
     const event = {
       specversion: '1.0',
       id: randomUUID(),
-      source: '/order',
-      type: 'order.sent',
+      source: `/${type.split('.')[0]}`,
+      type,
       subject: randomUUID(),
       time: new Date().toISOString(),
       datacontenttype: 'application/json',
-      dataschema: 'https://ordermill.dev/schemas/order.sent/v1',
-      data: { userId: 'ada', amount: '1.00', currency: 'EUR', discount: '0.00' },
+      dataschema: `https://ordermill.dev/schemas/${type}/v1`,
+      data,
       correlationid: randomUUID(),
       sequence: '1',
     };
@@ -82,15 +82,34 @@ describe('The console with the additions for the shop', () => {
       [Buffer.from(JSON.stringify(event))],
     );
     const [letter] = await ops.list<{ id: string }>('/dead-letters?service=voucher');
-    const redrive = async (edited: object) => {
-      const { status, body } = await ops.call('POST', `/dead-letters/${letter?.id}/redrive`, { body: edited });
+    const redrive = async (changes: object) => {
+      const { status, body } = await ops.call('POST', `/dead-letters/${letter?.id}/redrive`, { body: { ...event, ...changes } });
       return [status, body['code']];
     };
-    for (const edited of [{}, { ...event, data: { n: 'one' } }, { ...event, type: 'payment.requested' }])
-      expect(await redrive(edited)).to.deep.equal([400, 'invalid_event']);
+    return { redrive };
+  };
+
+  it('redrives an edited event only if it fits the catalog and keeps its identity', async () => {
+    await startVoucher();
+    const data = { userId: 'ada', amount: '1.00', currency: 'EUR', discount: '0.00' };
+    const { redrive } = await storeDeadLetter('order.sent', data);
+    const noEvent = { specversion: undefined, id: undefined, type: undefined };
+    for (const changes of [noEvent, { data: { n: 'one' } }, { type: 'payment.requested' }, { type: 'club.left' }])
+      expect(await redrive(changes)).to.deep.equal([400, 'invalid_event']);
     for (const identity of [{ id: randomUUID() }, { subject: randomUUID() }, { actor: 'payment' }])
-      expect(await redrive({ ...event, ...identity })).to.deep.equal([403, 'source_reserved']);
-    expect(await redrive({ ...event, data: { ...event.data, amount: '42.00' } })).to.deep.equal([200, undefined]);
+      expect(await redrive(identity)).to.deep.equal([403, 'source_reserved']);
+    expect(await redrive({ data: { ...data, amount: '42.00' } })).to.deep.equal([200, undefined]);
+  });
+
+  it('redrives an edited event for a handler that the built-in service does not have', async () => {
+    await startVoucher();
+    const ofShop = await storeDeadLetter('voucher.expired', {});
+    expect(await ofShop.redrive({ data: { code: 5 } })).to.deep.equal([400, 'invalid_event']);
+    const data = { code: 'ABCD-EFGH-JKMN', userId: 'ada', amount: '5.00', currency: 'EUR' };
+    expect(await ofShop.redrive({ data })).to.deep.equal([200, undefined]);
+
+    const ofTeam = await storeDeadLetter('club.joined', { points: 'ten' });
+    expect(await ofTeam.redrive({ data: { points: 10 } })).to.deep.equal([200, undefined]);
   });
 
   it('does not look for orders in the tables of other services', async () => {

@@ -76,12 +76,17 @@ export const recipientsOf = (type: string): readonly string[] => {
   return definition ? [...definition.consumers, archiveService] : [];
 };
 
-const checkEdit: Application['checkEdit'] = (consumer, original, edited) => {
-  const isOfShop = serviceNames.some((name) => name === consumer) && consumer !== archiveService;
+const checkEdit: Application['checkEdit'] = (consumer, original, edited, patterns = []) => {
   const known: Catalog = { ...catalog, ...answerEventsFor(parseObject(original)) };
-  const { type } = isOfShop ? decodeEvent(known, edited) : decodeEnvelope(known, edited);
-  if (isOfShop && !known[type]?.consumers.includes(consumer))
-    throw new UnreadableMessage('unknown_type', `${consumer} does not handle "${type}"`);
+  const { type } = decodeEnvelope(known, edited);
+  const isOfShop = serviceNames.some((name) => name === consumer) && consumer !== archiveService;
+  if (isOfShop) {
+    // An extension can add handlers. It can also define events, whose schemas only the service knows.
+    const definition = Object.hasOwn(known, type) ? known[type] : undefined;
+    const isHandled = patterns.includes(type) || definition?.consumers.includes(consumer);
+    if (!isHandled) throw new UnreadableMessage('unknown_type', `${consumer} does not handle "${type}"`);
+    if (definition) decodeEvent(known, edited);
+  }
   expectSameIdentity(known, original, parseObject(edited));
 };
 
