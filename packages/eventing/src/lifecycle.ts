@@ -28,7 +28,11 @@ interface Running {
   readonly statements: { close(): void };
 }
 
-const milliseconds = { attach: 10_000, poll: 20, look: 3_000, cleanUp: 3_000, broker: 2_000, close: 10_000 };
+const attachTimeoutMs = 10_000;
+const attachPollMs = 20;
+const missingConsumersTimeoutMs = 3_000;
+/** How long `shutDown` waits after it has aborted the handlers, closed the database, and destroyed the connections to the broker. */
+const graceMs = { afterAbort: 3_000, afterDatabase: 2_000, afterBroker: 10_000 };
 
 /** The asynchronous context in which the library was loaded. It belongs to no request. */
 const outsideRequests = new AsyncResource('eventing');
@@ -78,7 +82,10 @@ export class Lifecycle<Tx> {
       this.clock.leave();
       if (running) await shutDown(running, timeoutMs, this.setup.reports.onError);
     };
-    await (this.stopped ??= stop().finally(() => (this.stopped = undefined)));
+    this.stopped ??= stop().finally(() => {
+      this.stopped = undefined;
+    });
+    await this.stopped;
   }
 
   async status(): Promise<EventingStatus> {
@@ -86,7 +93,7 @@ export class Lifecycle<Tx> {
     const { runtime, bus } = (await this.running?.catch(() => undefined)) ?? {};
     const log = this.logOn(withDeadlines(options.database));
     const missing = (): Promise<readonly Problem[]> =>
-      withDeadline(new MissingConsumers(log, namespace).problems(), milliseconds.look, () => []).catch(() => []);
+      withDeadline(new MissingConsumers(log, namespace).problems(), missingConsumersTimeoutMs, () => []).catch(() => []);
     const [{ relay, paused = [], problems }, own] = await Promise.all([
       readStoredStatus(log, policyOf(options)),
       runtime?.findProblems() ?? missing(),
@@ -139,16 +146,13 @@ export class Lifecycle<Tx> {
       offsetMs: () => this.clock.offsetMs,
       host,
     });
-    [this.runtime, this.local] = [runtime, undefined];
+    this.runtime = runtime;
+    this.local = undefined;
     const running = { bus, runtime, statements };
     try {
       await this.clock.join(runtime);
       await runtime.attach();
-      const late = performance.now() + milliseconds.attach;
-      const isOver = (): boolean => this.isStopping || performance.now() > late;
-      // `connected`: RabbitMQ now routes events to the queues.
-      while (!(runtime.attached && bus.connected) && !runtime.refusal && !isOver()) await sleep(milliseconds.poll);
-      if (runtime.refusal) throw runtime.refusal;
+      await this.waitUntilAttached(running);
       await runtime.register();
     } catch (error) {
       this.clock.leave();
@@ -158,6 +162,17 @@ export class Lifecycle<Tx> {
     if (host) host.deferStart(() => runtime.start());
     else runtime.start();
     return running;
+  }
+
+  /** Waits until the bus routes events to the queues. If the broker is down, the service starts after the timeout, and attaches later. */
+  private async waitUntilAttached({ runtime, bus }: Running): Promise<void> {
+    const deadline = performance.now() + attachTimeoutMs;
+    while (!runtime.refusal) {
+      const isAttached = runtime.attached && bus.connected;
+      if (isAttached || this.isStopping || performance.now() > deadline) return;
+      await sleep(attachPollMs);
+    }
+    throw runtime.refusal;
   }
 
   /** From now on, other services of this process wait for this one to start before they publish events that it handles. */
@@ -202,10 +217,10 @@ const shutDown = async (running: Running, timeoutMs: number, onError: (error: un
         new Error(`stop() timed out after ${timeoutMs} ms. Aborted handlers: ${aborted}. Their events will be delivered again.`),
       );
   });
-  await withDeadline(finished, milliseconds.cleanUp, () => undefined);
+  await withDeadline(finished, graceMs.afterAbort, () => undefined);
   statements.close();
-  await withDeadline(finished, milliseconds.broker, () => bus.destroy?.());
-  await withDeadline(finished, milliseconds.close, () =>
+  await withDeadline(finished, graceMs.afterDatabase, () => bus.destroy?.());
+  await withDeadline(finished, graceMs.afterBroker, () =>
     onError(new Error('stop() could not close the connections to the broker')),
   );
 };

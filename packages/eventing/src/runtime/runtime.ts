@@ -211,7 +211,10 @@ export class Runtime {
     }
   }
 
-  /** Tells other instances about a commit. If this instance leads, it only needs a wake-up to learn when an open transaction has ended. */
+  /**
+   * Wakes other instances for new events and timers. If this instance publishes the log itself, it has seen the events already, and needs a
+   * wake-up only if their transaction is still open.
+   */
   private announce({ events, nextTimer, consumer, transactionId }: Written): void {
     const { service: name } = this.options.log;
     if (events.length > 0 && (!this.relay.leads || transactionId !== undefined))
@@ -244,7 +247,7 @@ const createConsumers = (
       ...context,
       features,
       bus: bus === tables ? undefined : bus,
-      isFilled: tables !== undefined,
+      isFilledByRelays: tables !== undefined,
       queueId: () => presence()?.queues.get(definition.name),
       onTimerFailure: options.onTimerFailure,
       onError: (error) => options.onError(error, 'consumer', definition.name),
