@@ -47,26 +47,24 @@ export class HandlerList<Tx> {
     return [...new Set(this.invoker.handlers.flatMap(({ bindings }) => bindings))];
   }
 
-  on(type: string, handler: unknown): this {
-    return this.add(type, handler, false);
+  on(type: string, handler: unknown): void {
+    this.add(type, handler, false);
   }
 
-  onBatch(type: string, handler: unknown): this {
+  onBatch(type: string, handler: unknown): void {
     if (this.options.transaction === false) throw new InvalidValue('onBatch: needs a consumer with transaction: true');
-    return this.add(type, handler, true);
+    this.add(type, handler, true);
   }
 
-  use(middleware: Middleware<Tx>): this {
+  use(middleware: Middleware<Tx>): void {
     this.shared.checkStopped();
     checkFunction('middleware', middleware);
     this.shared.middleware.push({ middleware, consumer: this.name });
-    return this;
   }
 
   /** Adds one handler for all events and timers of a consumer. `bindings` are its patterns, and the caller can add more until the start. */
-  onAll(bindings: readonly string[], handler: (event: CloudEvent, tx: Tx, context: HandlerContext) => unknown): this {
+  onAll(bindings: readonly string[], handler: (event: CloudEvent, tx: Tx, context: HandlerContext) => unknown): void {
     this.invoker.handlers.push({ pattern: '#', bindings, handle: handler as Handler['handle'] });
-    return this;
   }
 
   /** Skips the events of this pattern that have no handler. It does not bind the pattern. */
@@ -100,7 +98,7 @@ export class HandlerList<Tx> {
     return { ...timersWork, run: inSpans(run) };
   }
 
-  private add(pattern: string, handle: unknown, takesBatches: boolean): this {
+  private add(pattern: string, handle: unknown, takesBatches: boolean): void {
     this.shared.checkStopped();
     checkText('type', pattern);
     checkFunction('handler', handle);
@@ -111,7 +109,6 @@ export class HandlerList<Tx> {
     const bindings = (this.options.decode ?? this.options.exchange) ? [pattern] : known;
     this.invoker.takesBatches = takesBatches;
     this.invoker.handlers.push({ pattern, bindings, handle: handle as Handler['handle'] });
-    return this;
   }
 
   private decode(message: Message): CloudEvent {

@@ -29,10 +29,8 @@ export class DeclaredSchedules<Tx> {
     checkTimes(definition);
     if (this.schedules.has(name)) throw new InvalidValue(`name: ${consumer.name} already has a schedule "${name}"`);
     // The handler gets a list of its own, so that no pattern of the consumer matches a run, and no schema applies.
-    const handlers = new HandlerList(consumer.name, consumer.options, { ...shared, types: new EventTypes(undefined) }).on(
-      '#',
-      handler,
-    );
+    const handlers = new HandlerList(consumer.name, consumer.options, { ...shared, types: new EventTypes(undefined) });
+    handlers.on('#', handler);
     this.schedules.set(name, { definition, handlers });
   }
 

@@ -33,7 +33,7 @@ export class Declaration {
   readonly namespace: string;
   readonly recovery: Recovery;
   private readonly subscriptions: Subscribed[] = [];
-  private readonly addedDelays: { readonly delay: number; readonly service: string | undefined }[] = [];
+  private readonly addedDelays = new Set<number>();
   /** Services that `checkRoute` has reported. */
   private readonly bypassed = new Set<string>();
   private readonly findings = new WeakMap<ChannelModel, Findings>();
@@ -55,10 +55,9 @@ export class Declaration {
     this.subscriptions.push(subscription);
   }
 
-  /** Adds a retry queue to one service, or to all. */
-  addDelay(delay: number, service?: string): void {
-    if (!this.addedDelays.some((added) => added.delay === delay && added.service === service))
-      this.addedDelays.push({ delay, service });
+  /** Adds a retry queue to all services. */
+  addDelay(delay: number): void {
+    this.addedDelays.add(delay);
   }
 
   /**
@@ -192,8 +191,7 @@ export class Declaration {
   private delaysOf(service: string, ordered: boolean): ReadonlySet<number> {
     const usual = retryDelaysOf(this.topology, service);
     const own = this.subscriptionsOf(service).map(({ retryDelays = usual }) => retryDelays);
-    const added = this.addedDelays.filter((one) => (one.service ?? service) === service).map(({ delay }) => delay);
-    return new Set(ordered ? added : [...(own.length > 0 ? own.flat() : usual), ...added]);
+    return new Set(ordered ? this.addedDelays : [...(own.length > 0 ? own.flat() : usual), ...this.addedDelays]);
   }
 
   /** Creates a missing queue. Resolves with the broker's explanation when the queue exists with other arguments. */
