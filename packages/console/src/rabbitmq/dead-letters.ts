@@ -91,7 +91,12 @@ export class RabbitMqDeadLetters extends DeadLetters {
     settle: (chosen: readonly Chosen[], onDone: (one: Chosen) => void) => Promise<void>,
   ): Promise<LetterOutcome> {
     return readQueue(this.urls, this.limitOf(service), 'change', async (reader) => {
-      const { items, matched } = await choose(service, selection, reader.each);
+      const chosen = new ChosenLetters<Chosen>(selection);
+      await reader.each((message) => {
+        const letter = letterOf(service, message);
+        chosen.offer(letter, { message, letter });
+      });
+      const { items, matched } = chosen;
       if (items.length === 0) return { matched, done: 0 };
       await selection.beforehand(items.map(({ letter }) => letter));
       const settled = new Set<Chosen>();
@@ -111,16 +116,3 @@ const withoutQueue =
     if (isError(error) && hasReplyCode(error, 404)) return result;
     throw error;
   };
-
-const choose = async (
-  service: string,
-  selection: LetterSelection,
-  each: (visit: (message: ConsumeMessage) => void) => Promise<void>,
-): Promise<ChosenLetters<Chosen>> => {
-  const chosen = new ChosenLetters<Chosen>(selection);
-  await each((message) => {
-    const letter = letterOf(service, message);
-    chosen.offer(letter, { message, letter });
-  });
-  return chosen;
-};
