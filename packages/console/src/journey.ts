@@ -6,6 +6,7 @@ import { type DeadLetters, type DeadLetterSummary, readLetters, serviceOf, summa
 import { findFlow, type Flow, readEvents, type StoredEvent } from './flows.js';
 import { withErrors } from './letter-errors.js';
 import { type AuditRow, isOfService, type KnownConsumer, type ServiceDatabase } from './service-database.js';
+import { noAnswerFrom } from './services.js';
 import { type FiredTimer, readFiredTimers, readTimersOf, type Timer } from './timers.js';
 
 type Delivery = Omit<JourneyEvent['deliveries'][number], 'handledAt'> & { readonly handledAt: Date | null };
@@ -217,7 +218,7 @@ export const isDiscarded = (eventId: string, consumer: string, audit: readonly A
 
 const notFound = (unavailable: readonly string[]): DomainError =>
   unavailable.length > 0
-    ? new DomainError('unavailable', 'service_unavailable', `No answer from ${unavailable.join(', ')}. Try again in a moment.`)
+    ? noAnswerFrom(unavailable)
     : new DomainError(
         'not-found',
         'order_not_found',

@@ -1,11 +1,10 @@
 // The work of a consumer can wait in two places: on the broker, and in the tables of its service. This file shows both as one list of queues.
 import type { QueueResponse } from '@ordermill/contracts/library';
 import { namesOf } from '@ordermill/eventing/internal';
-import { DomainError } from '@ordermill/kernel';
 import type { Broker, QueueStatus } from './dead-letters.js';
 import { InProcessBroker } from './in-process.js';
 import type { KnownConsumer, ServiceDatabase } from './service-database.js';
-import { readInTime } from './services.js';
+import { noAnswerFrom, readInTime } from './services.js';
 import { readStoredQueues, type StoredQueue } from './stored-queues.js';
 
 type Queue = Omit<QueueResponse, 'service'>;
@@ -48,7 +47,7 @@ export const readQueues = async (
 ): Promise<readonly QueueResponse[]> => {
   const { data, unavailable } = await listQueues(broker, databases);
   if (unavailable.length === 0) return data;
-  throw new DomainError('unavailable', 'service_unavailable', `No answer from ${unavailable.join(', ')}. Try again in a moment.`);
+  throw noAnswerFrom(unavailable);
 };
 
 const readService = async (database: ServiceDatabase) => {

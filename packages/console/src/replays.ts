@@ -12,7 +12,7 @@ import {
 import { DomainError, invalidField } from '@ordermill/kernel';
 import { serviceOf } from './dead-letters.js';
 import { type ServiceDatabase, withoutTable } from './service-database.js';
-import { databasesOf, findByName, readAll } from './services.js';
+import { databasesOf, findByName, noAnswerFrom, readAll } from './services.js';
 
 const mostListed = 20;
 
@@ -62,11 +62,7 @@ export class Replays {
     const [found] = results.flat();
     if (found) return found;
     if (unavailable.length === 0) throw new DomainError('not-found', 'replay_not_found', 'There is no replay with this id.');
-    throw new DomainError(
-      'unavailable',
-      'service_unavailable',
-      `No answer from ${unavailable.join(', ')}. Try again in a moment.`,
-    );
+    throw noAnswerFrom(unavailable);
   }
 }
 

@@ -16,6 +16,9 @@ export const findByName = <Item>(items: readonly Item[], name: string, nameOf: (
   return similar.length === 1 ? similar[0] : similar.find((item) => nameOf(item) === name);
 };
 
+export const noAnswerFrom = (services: readonly string[]): DomainError =>
+  new DomainError('unavailable', 'service_unavailable', `No answer from ${services.join(', ')}. Try again in a moment.`);
+
 /** The gateway gives up after 30 seconds, and could not say which database is to blame. */
 const readTimeoutMs = 25_000;
 

@@ -29,12 +29,12 @@ import {
   count,
   firstLine,
   numberText,
+  printList,
   printResult,
   ProgressBar,
   tableOf,
   timeText,
   warn,
-  warnUnavailable,
   wholeNumber,
 } from '../terminal.js';
 
@@ -136,8 +136,7 @@ interface ListOptions extends DeadLetterConditions {
 
 const list = async (session: Session, { limit, ...conditions }: ListOptions): Promise<void> => {
   const page = await session.client.list(operations.listDeadLetters, deadLetterPage, conditions, limit);
-  warnUnavailable(session, page.unavailable);
-  printResult(session, page, page.data.length > 0 ? letterTable(page.data) : ['No dead letters.']);
+  printList(session, page, 'dead letters', letterTable(page.data));
   if (page.nextCursor !== null) warn(session, 'There are more dead letters: raise --limit.');
 };
 
@@ -156,7 +155,6 @@ export const letterTable = (letters: readonly DeadLetterSummaryResponse[]): read
 
 const listGroups = async (session: Session, conditions: DeadLetterConditions): Promise<void> => {
   const groups = await session.client.call(operations.groupDeadLetters, deadLetterGroups, { query: conditions });
-  warnUnavailable(session, groups.unavailable);
   const rows = groups.data.map((group) => [
     group.count,
     group.service,
@@ -167,7 +165,7 @@ const listGroups = async (session: Session, conditions: DeadLetterConditions): P
     firstLine(group.error),
   ]);
   const head = ['LETTERS', 'SERVICE', 'TYPE', 'REASON', 'FIRST FAILED', 'LAST FAILED', 'ERROR'];
-  printResult(session, groups, rows.length > 0 ? tableOf(head, rows) : ['No dead letters.']);
+  printList(session, groups, 'dead letters', tableOf(head, rows));
 };
 
 const show = async (session: Session, id: string): Promise<void> => {
@@ -330,8 +328,7 @@ interface LogOptions {
 
 const log = async (session: Session, { service, limit }: LogOptions): Promise<void> => {
   const page = await session.client.list(systemOperations.listAudit, auditPage, { service }, limit);
-  warnUnavailable(session, page.unavailable);
-  printResult(session, page, page.data.length > 0 ? actionTable(page.data) : ['No actions.']);
+  printList(session, page, 'actions', actionTable(page.data));
   if (page.nextCursor !== null) warn(session, 'There are more actions: raise --limit.');
 };
 
