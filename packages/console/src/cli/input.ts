@@ -1,5 +1,11 @@
 import { type Command, InvalidArgumentError } from 'commander';
 
+/** The options `--service` and `--limit` of a command that prints a list. */
+export interface ServiceListOptions {
+  readonly service?: string;
+  readonly limit: number;
+}
+
 // Commands are often copied from documents and chats, which add spaces and replace hyphens with dashes.
 
 /** Reads a name or an id. */

@@ -1,5 +1,5 @@
 import { Box, Group, Skeleton, Stack, Table, Text } from '@mantine/core';
-import type { Dispute, OrderResponse, PaymentResponse, Refund } from '@ordermill/contracts';
+import type { Dispute, Refund } from '@ordermill/contracts';
 import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import { historyQuery, paymentQuery } from '../api/orders.js';
@@ -21,13 +21,9 @@ import {
 } from '../format/payments.js';
 import { type Badge, isUnderWay } from '../format/words.js';
 import type { OrderViewProps } from './order-view.js';
+import type { PaidOrder } from './payment-actions.js';
 
-interface MoneyPanelProps {
-  readonly order: OrderResponse;
-  readonly payment: PaymentResponse | undefined;
-}
-
-export const MoneyPanel = ({ order, payment }: MoneyPanelProps) => {
+export const MoneyPanel = ({ order, payment }: PaidOrder) => {
   const { currency, voucherCode, status } = order;
   const { amount, discount, due, charged, refunded } = breakdownOf(order, payment);
   const waived = payment?.waived ?? '0';

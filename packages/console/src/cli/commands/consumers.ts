@@ -8,13 +8,8 @@ import {
 import type { Command } from 'commander';
 import { z } from 'zod';
 import type { Session } from '../client.js';
-import { code, duration } from '../input.js';
+import { code, duration, type ServiceListOptions } from '../input.js';
 import { confirm, firstLine, printList, printResult, tableOf, timeText, warn, wholeNumber } from '../terminal.js';
-
-interface ListOptions {
-  readonly service?: string;
-  readonly limit: number;
-}
 
 export const addConsumerCommands = (program: Command, connect: () => Session): void => {
   const consumers = program
@@ -25,13 +20,13 @@ export const addConsumerCommands = (program: Command, connect: () => Session): v
     .command('list', { isDefault: true })
     .description(`List the consumers of each service. ${program.name()} status shows their queues.`)
     .option('--service <name>', 'only this service', code)
-    .action((query: Pick<ListOptions, 'service'>) => listConsumers(connect(), query));
+    .action((query: Pick<ServiceListOptions, 'service'>) => listConsumers(connect(), query));
 
   withLimit(consumers.command('held'))
     .description(
       'List the subjects that are held back, each with the failed event that blocks it. To free a subject, redrive or discard its dead letter.',
     )
-    .action((options: ListOptions) => listHeld(connect(), options));
+    .action((options: ServiceListOptions) => listHeld(connect(), options));
 
   consumers
     .command('pause')
@@ -62,7 +57,7 @@ export const addConsumerCommands = (program: Command, connect: () => Session): v
 
   withLimit(refused.command('list', { isDefault: true }))
     .description('List refused events. Their services keep retrying them, and later events of the same subjects wait.')
-    .action((options: ListOptions) => listRefused(connect(), options));
+    .action((options: ServiceListOptions) => listRefused(connect(), options));
 
   refused
     .command('discard')
@@ -83,7 +78,7 @@ const withLimit = (command: Command): Command =>
     .option('--service <name>', 'only this service', code)
     .option('--limit <n>', 'maximum number of lines, at most 1000', wholeNumber, 50);
 
-const listConsumers = async (session: Session, query: Pick<ListOptions, 'service'>): Promise<void> => {
+const listConsumers = async (session: Session, query: Pick<ServiceListOptions, 'service'>): Promise<void> => {
   const list = await session.client.call(consumerOperations.listConsumers, consumerList, { query });
   const rows = list.data.map(
     ({ consumer, patterns, exchange, delays, ordered, heldSubjects, heldEvents, paused, pausedUntil }) => [
@@ -105,7 +100,7 @@ const listConsumers = async (session: Session, query: Pick<ListOptions, 'service
   );
 };
 
-const listHeld = async (session: Session, { service, limit }: ListOptions): Promise<void> => {
+const listHeld = async (session: Session, { service, limit }: ServiceListOptions): Promise<void> => {
   const list = await session.client.call(consumerOperations.listHeldSubjects, heldSubjectList, {
     query: { service, limit: String(limit) },
   });
@@ -126,7 +121,7 @@ const listHeld = async (session: Session, { service, limit }: ListOptions): Prom
   if (rows.length === limit) warn(session, 'There may be more subjects: raise --limit.');
 };
 
-const listRefused = async (session: Session, { service, limit }: ListOptions): Promise<void> => {
+const listRefused = async (session: Session, { service, limit }: ServiceListOptions): Promise<void> => {
   const list = await session.client.call(consumerOperations.listRefusedEvents, refusedEventList, {
     query: { service, limit: String(limit) },
   });

@@ -22,7 +22,7 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { z } from 'zod';
 import { follow, type Session } from '../client.js';
 import { editedEvent, messageText } from '../edited-event.js';
-import { code, numberIn, time, trimmed } from '../input.js';
+import { code, numberIn, type ServiceListOptions, time, trimmed } from '../input.js';
 import {
   CommandFailure,
   confirm,
@@ -94,7 +94,7 @@ export const addDeadLetterCommands = (program: Command, connect: () => Session):
     .description('List the actions of operators, newest first.')
     .option('--service <name>', 'only actions on this service', code)
     .option('--limit <n>', 'maximum number of actions', wholeNumber, 50)
-    .action((options: LogOptions) => log(connect(), options));
+    .action((options: ServiceListOptions) => log(connect(), options));
 };
 
 const withConditions = (command: Command): Command =>
@@ -321,12 +321,7 @@ const discard = async (session: Session, id: string | undefined, options: Discar
   expectAll(outcome);
 };
 
-interface LogOptions {
-  readonly service?: string;
-  readonly limit: number;
-}
-
-const log = async (session: Session, { service, limit }: LogOptions): Promise<void> => {
+const log = async (session: Session, { service, limit }: ServiceListOptions): Promise<void> => {
   const page = await session.client.list(systemOperations.listAudit, auditPage, { service }, limit);
   printList(session, page, 'actions', actionTable(page.data));
   if (page.nextCursor !== null) warn(session, 'There are more actions: raise --limit.');

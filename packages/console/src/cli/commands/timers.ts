@@ -2,13 +2,11 @@ import { controlOperations, systemOperations, timerPage, type TimerResponse } fr
 import type { Command } from 'commander';
 import { z } from 'zod';
 import type { Session } from '../client.js';
-import { code } from '../input.js';
+import { code, type ServiceListOptions } from '../input.js';
 import { confirm, firstLine, printList, printResult, tableOf, timeText, warn, wholeNumber } from '../terminal.js';
 
-interface ListOptions {
-  readonly service?: string;
+interface ListOptions extends ServiceListOptions {
   readonly failing?: true;
-  readonly limit: number;
 }
 
 export const addTimerCommands = (program: Command, connect: () => Session): void => {

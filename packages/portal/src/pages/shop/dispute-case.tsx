@@ -8,6 +8,7 @@ import { findRepayment, isZero, showMoney } from '../../format/money.js';
 import { isPaidElsewhere } from '../../format/payments.js';
 import { orderName } from '../../format/words.js';
 import { Notice } from '../ops/parts.js';
+import type { PaidOrder } from '../payment-actions.js';
 import { hasLostGoods } from './changeable-pieces.js';
 import { FormDialog } from './form-dialog.js';
 import { RecordRepayment, WithdrawPayment } from './money-actions.js';
@@ -99,13 +100,8 @@ const wordsOf = ({ direction, reason }: PaymentCase): CaseWords | undefined => c
 /** Undefined for a stopped refund or an open dispute. */
 export const closableCaseTitle = (found: PaymentCase): string | undefined => wordsOf(found)?.title;
 
-interface DisputeCasesProps {
-  readonly order: OrderResponse;
-  readonly payment: PaymentResponse | undefined;
-}
-
 /** The cases of an order that an admin can close. */
-export const DisputeCases = ({ order, payment }: DisputeCasesProps): ReactNode => {
+export const DisputeCases = ({ order, payment }: PaidOrder): ReactNode => {
   const cases = useQuery({ ...casesQuery, enabled: payment !== undefined }).data?.data ?? [];
   if (!payment) return null;
   return cases.map((each) => {
