@@ -54,11 +54,13 @@ const betweenSnapshots =
 
 /**
  * SQL: reads the unread part of the log. Fast if this part is small, or if the user has many orders. The first page uses the index of transaction
- * ids; `+ 0` keeps PostgreSQL from scanning the index of positions from its start.
+ * ids; `+ 0` keeps PostgreSQL from scanning the index of positions from its start. `offset 0` makes it look up the order of each row, because
+ * without statistics, as after a restore, it would compare every row with every order of the user.
  */
 const changesFromLog = (isFirstPage: boolean): string =>
   changesIn(`
-    select log.*, orders.user_id from eventing.event_log log join orders on orders.id = log.subject::uuid
+    select log.*, orders.user_id from eventing.event_log log
+      cross join lateral (select user_id from orders where id = log.subject::uuid offset 0) orders
     where ${isFirstPage ? `${betweenSnapshots} and` : ''} ${unread} and ${isAboutOrder} and orders.user_id = $4
     order by log.position ${isFirstPage ? '+ 0' : ''} limit $5`);
 

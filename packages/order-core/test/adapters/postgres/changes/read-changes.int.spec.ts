@@ -20,6 +20,28 @@ const placeOrders = async (database: Database, userId: string, count: number): P
   });
 };
 
+/** Reads a user's first page, and counts the rows of the log and of `orders` that PostgreSQL fetches for it. */
+const readAndCount = async (database: Database, userId: string) => {
+  const client = await database.pool.connect();
+  await client.query('begin');
+  const counting: Pick<Database, 'query'> = {
+    query: async <Row extends object>({ text, values = [] }: Parameters<Database['query']>[0]) =>
+      (await client.query<Row>(text, [...values])).rows,
+  };
+  const countFetched = async (): Promise<number> => {
+    const { rows } = await client.query<{ count: string }>(
+      `select sum(seq_tup_read + idx_tup_fetch) as count from pg_stat_xact_user_tables where relname in ('event_log', 'orders')`,
+    );
+    return Number(rows[0]?.count ?? 0);
+  };
+  const before = await countFetched(); // may include earlier statements of this connection
+  const { changes } = await readChangesOf(counting, userId, { after: beginning, limit: 200 });
+  const after = await countFetched();
+  await client.query('rollback');
+  client.release();
+  return { changes, fetched: after - before };
+};
+
 describe('Changes of orders', () => {
   let database: Database;
 
@@ -64,24 +86,23 @@ describe('Changes of orders', () => {
   });
 
   it('of one user are found without reading those of others', async () => {
-    const client = await database.pool.connect();
-    await client.query('begin');
-    const counting: Pick<Database, 'query'> = {
-      query: async <Row extends object>({ text, values = [] }: Parameters<Database['query']>[0]) =>
-        (await client.query<Row>(text, [...values])).rows,
-    };
-    const fetched = async (): Promise<number> => {
-      const { rows } = await client.query<{ count: string }>(
-        `select seq_tup_read + idx_tup_fetch as count from pg_stat_xact_user_tables where relname = 'event_log'`,
-      );
-      return Number(rows[0]?.count ?? 0);
-    };
-    const before = await fetched(); // may include earlier statements of this connection
-    const found = await readChangesOf(counting, 'ada', { after: beginning, limit: 200 });
-    const after = await fetched();
-    await client.query('rollback');
-    client.release();
-    expect(found.changes).to.have.length(20);
-    expect(after - before).to.be.below(3_000);
+    const { changes, fetched } = await readAndCount(database, 'ada');
+    expect(changes).to.have.length(20);
+    expect(fetched).to.be.below(3_000);
+  });
+
+  it('of a user with many orders are found quickly without statistics, as after a restore', async () => {
+    const { database: restored } = await openTestDatabase(orderModule);
+    try {
+      await restored.query({ text: 'alter table orders set (autovacuum_enabled = off)' });
+      await restored.query({ text: 'alter table eventing.event_log set (autovacuum_enabled = off)' });
+      await placeOrders(restored, 'bob', 1_200);
+      const { changes, fetched } = await readAndCount(restored, 'bob');
+      expect(changes).to.have.length(200);
+      // The log has 4,800 rows, and each needs at most one order.
+      expect(fetched).to.be.below(15_000);
+    } finally {
+      await restored.close();
+    }
   });
 });
