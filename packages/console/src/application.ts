@@ -36,8 +36,8 @@ export interface Application {
   /** Whether a service never deletes its log, so that it must have every event that consumers have handled from it. */
   readonly keepsLog?: ((service: string) => boolean) | undefined;
   /**
-   * Throws UnreadableMessage when the consumer cannot read an edited event, and a DomainError when the edit is forbidden. `patterns` are those
-   * that the consumer has recorded.
+   * Throws UnreadableMessage when the consumer cannot read an edited event, and a DomainError when the edit is forbidden. `patterns` are the
+   * consumer's recorded subscriptions, which include handlers that the application does not know.
    */
   checkEdit(consumer: string, original: Uint8Array, edited: Uint8Array, patterns?: readonly string[]): void;
   /** Whether the timers of a service must not be cancelled, or run before their time. */

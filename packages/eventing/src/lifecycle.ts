@@ -31,8 +31,8 @@ interface Running {
 const attachTimeoutMs = 10_000;
 const attachPollMs = 20;
 const missingConsumersTimeoutMs = 3_000;
-/** How long `shutDown` waits after it has aborted the handlers, closed the database, and destroyed the connections to the broker. */
-const graceMs = { afterAbort: 3_000, afterDatabase: 2_000, afterBroker: 10_000 };
+/** How long `shutDown` waits after it has aborted the handlers, ended its statements, and destroyed the connections to the broker. */
+const graceMs = { afterAbort: 3_000, afterStatements: 2_000, afterBroker: 10_000 };
 
 /** The asynchronous context in which the library was loaded. It belongs to no request. */
 const outsideRequests = new AsyncResource('eventing');
@@ -167,12 +167,12 @@ export class Lifecycle<Tx> {
   /** Waits until the bus routes events to the queues. If the broker is down, the service starts after the timeout, and attaches later. */
   private async waitUntilAttached({ runtime, bus }: Running): Promise<void> {
     const deadline = performance.now() + attachTimeoutMs;
-    while (!runtime.refusal) {
+    for (;;) {
+      if (runtime.refusal) throw runtime.refusal;
       const isAttached = runtime.attached && bus.connected;
       if (isAttached || this.isStopping || performance.now() > deadline) return;
       await sleep(attachPollMs);
     }
-    throw runtime.refusal;
   }
 
   /** From now on, other services of this process wait for this one to start before they publish events that it handles. */
@@ -219,7 +219,7 @@ const shutDown = async (running: Running, timeoutMs: number, onError: (error: un
   });
   await withDeadline(finished, graceMs.afterAbort, () => undefined);
   statements.close();
-  await withDeadline(finished, graceMs.afterDatabase, () => bus.destroy?.());
+  await withDeadline(finished, graceMs.afterStatements, () => bus.destroy?.());
   await withDeadline(finished, graceMs.afterBroker, () =>
     onError(new Error('stop() could not close the connections to the broker')),
   );

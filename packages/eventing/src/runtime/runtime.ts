@@ -212,7 +212,7 @@ export class Runtime {
   }
 
   /**
-   * Wakes other instances for new events and timers. If this instance publishes the log itself, it has seen the events already, and needs a
+   * Wakes other instances for new events and timers. If this instance's relay leads, it has seen the events already, and needs a
    * wake-up only if their transaction is still open.
    */
   private announce({ events, nextTimer, consumer, transactionId }: Written): void {

@@ -81,7 +81,7 @@ const checkEdit: Application['checkEdit'] = (consumer, original, edited, pattern
   const { type } = decodeEnvelope(known, edited);
   const isOfShop = serviceNames.some((name) => name === consumer) && consumer !== archiveService;
   if (isOfShop) {
-    // An extension can add handlers. It can also define events, whose schemas only the service knows.
+    // An extension can add handlers, each for one exact type. It can also define events, whose schemas only the service knows.
     const definition = Object.hasOwn(known, type) ? known[type] : undefined;
     const isHandled = patterns.includes(type) || definition?.consumers.includes(consumer);
     if (!isHandled) throw new UnreadableMessage('unknown_type', `${consumer} does not handle "${type}"`);

@@ -34,12 +34,14 @@ const readAndCount = async (database: Database, userId: string) => {
     );
     return Number(rows[0]?.count ?? 0);
   };
-  const before = await countFetched(); // may include earlier statements of this connection
-  const { changes } = await readChangesOf(counting, userId, { after: beginning, limit: 200 });
-  const after = await countFetched();
-  await client.query('rollback');
-  client.release();
-  return { changes, fetched: after - before };
+  try {
+    const before = await countFetched(); // may include earlier statements of this connection
+    const { changes } = await readChangesOf(counting, userId, { after: beginning, limit: 200 });
+    return { changes, fetched: (await countFetched()) - before };
+  } finally {
+    await client.query('rollback');
+    client.release();
+  }
 };
 
 describe('Changes of orders', () => {
