@@ -45,6 +45,7 @@ export interface ServiceReader {
   wire(wiring: Wiring): void;
 }
 
+/** Only checks the module's types. `assembleService` in service.ts wires the module, and passes its handlers to the library's `Runtime`. */
 export const defineService = <Settings>(module: ServiceModule<Settings>): ServiceModule<Settings> => module;
 
 export interface ServiceAdapters {
