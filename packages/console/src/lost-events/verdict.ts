@@ -36,8 +36,9 @@ const findByCounting = (suspects: readonly Entry[], missing: MissingEvents, inte
     if (delay === 0) return since < start.deliveredUntil;
     // Jitter lengthens a delay. The window is one check longer than it must be, so only the jitter beyond that check is added.
     const jitterMs = delay * defaultRetryPolicy.jitter;
-    const longestStay = delay + Math.max(0, jitterMs - intervalMs);
-    return Math.max(since, disturbedAt) + longestStay < start.deliveredUntil;
+    const uncoveredJitterMs = Math.max(0, jitterMs - intervalMs);
+    const maxRetryWaitMs = delay + uncoveredJitterMs;
+    return Math.max(since, disturbedAt) + maxRetryWaitMs < start.deliveredUntil;
   };
 
   const delays = new Set(window.flatMap(({ retries }) => retries.map(({ delay }) => delay)));
