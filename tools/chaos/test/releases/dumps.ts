@@ -9,8 +9,6 @@ import { listDatabases, withDatabase } from '../support/postgres.js';
 /** The only release whose instances may run beside this version. Those of older releases stop before the update. */
 export const previousRelease = releasesWith('usage.txt').at(-1) ?? '';
 
-export const isRecorded = (release: string): boolean => releasesWith(archiveName).includes(release);
-
 export const releasesSince = (first: string): readonly string[] => {
   const releases = releasesWith(archiveName);
   return releases.slice(releases.indexOf(first));

@@ -1,7 +1,7 @@
-import { eventually, repository, unpackRelease, until } from '@ordermill/testbed';
+import { eventually, unpackRelease, until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { createSharedDatabase, withServiceDatabase } from '../../src/stored-state.js';
-import { isRecorded, releasesSince, type ServerUrls } from './dumps.js';
+import { releasesSince, type ServerUrls } from './dumps.js';
 import { type Shop, startShop, untilStatus } from './shop.js';
 
 export const mugs = [{ name: 'mug', price: 69, quantity: 3 }];
@@ -48,16 +48,19 @@ export const unfinishedOrders = {
   leave: (release: string, servers: ServerUrls) => leaveOrders(unpackRelease(release), servers, 'separate'),
 };
 
-/** The same orders in one database. Until the first release with that layout is recorded, this checkout stands in for it. */
+/** The same orders in one database. */
 export const unfinishedSharedOrders = {
   name: 'shared-shop',
   layout: 'shared',
-  releases: isRecorded('0.8.0') ? releasesSince('0.8.0') : ['0.8.0'],
+  releases: releasesSince('0.8.0'),
   leave: async (release: string, servers: ServerUrls) => {
     const databaseUrl = await createSharedDatabase(servers.databaseUrl);
-    return leaveOrders(isRecorded(release) ? unpackRelease(release) : repository, { ...servers, databaseUrl }, 'shared');
+    return leaveOrders(unpackRelease(release), { ...servers, databaseUrl }, 'shared');
   },
 };
+
+/** A further dump of one database, which a commit before 0.8.0 wrote. No record can write it again. */
+export const earlySharedOrders = { ...unfinishedSharedOrders, name: 'early-shared-shop', releases: ['0.8.0'] };
 
 export const query = ({ databaseUrl }: ServerUrls, service: string, sql: string) =>
   withServiceDatabase(databaseUrl, service, async (client) => (await client.query<object>(sql)).rows);

@@ -6,6 +6,7 @@ import { deliveredWithVoucher } from '../../src/histories.js';
 import { readArchive, readServices, sharedUrlOf } from '../../src/stored-state.js';
 import { inherit, previousRelease } from './dumps.js';
 import {
+  earlySharedOrders,
   killDuring,
   mugs,
   query,
@@ -73,14 +74,14 @@ describe('The shop after an update', () => {
     expect((await shop.call('/api/payments/cases')).body.data).to.deep.equal([]);
   };
 
-  const inheritances = [unfinishedOrders, unfinishedSharedOrders].flatMap((scenario) =>
+  const inheritances = [unfinishedOrders, unfinishedSharedOrders, earlySharedOrders].flatMap((scenario) =>
     scenario.releases.map((release) => ({ scenario, release })),
   );
   for (const { scenario, release } of inheritances)
-    for (const transport of ['in process', 'on RabbitMQ']) {
+    for (const transport of scenario === earlySharedOrders ? ['in process'] : ['in process', 'on RabbitMQ']) {
       const isShared = scenario.layout === 'shared';
       const tag = transport === 'on RabbitMQ' && (isShared || release !== previousRelease) ? ' @release' : '';
-      const shopName = isShared ? `${release} in one database` : release;
+      const shopName = isShared ? `${release} in one database (${scenario.name})` : release;
       it(`finishes the events, timers, retries and dead letters of ${shopName} ${transport}, and takes its orders back${tag}`, async () => {
         const brokerUrl = transport === 'on RabbitMQ' ? servers.brokerUrl : undefined;
         const { delivered, sent, unpaid, parked, retried, before } = await inherit(scenario, release, {

@@ -24,6 +24,7 @@ describe('Records of releases', () => {
       '0.5.0',
       '0.6.0',
       '0.7.0',
+      '0.8.0',
     ]);
     expect(changedRecords(recordsDirectory)).to.deep.equal([]);
   });
