@@ -558,9 +558,9 @@ const expectSafeMoney = async (gateways: Gateways, firstSeed: number, orders: nu
 };
 
 describe('With the worst adapter that the port permits, no money leaves without a request, the ledger equals the balance, and only wrong money is a case', () => {
-  it('at one provider @long', () => expectSafeMoney({ custom: new WorstReportingGateway() }, 1, 60));
+  it('at one provider', () => expectSafeMoney({ custom: new WorstReportingGateway() }, 1, 60));
 
-  it('at three providers, of which one gives no reports and one is removed for a while @long', () =>
+  it('at three providers, of which one gives no reports and one is removed for a while', () =>
     expectSafeMoney(
       { custom: new WorstReportingGateway(), second: new WorstReportingGateway(), mute: new WorstGateway() },
       1_001,
