@@ -145,4 +145,4 @@ await step('npx', ['oxfmt', 'packages/README.md']);
 await step('npx', [...yarn, 'install', '--no-immutable']);
 await bootstrap();
 // Updates the expected output of the Helm chart.
-await step('npx', ['mocha', 'tools/testbed/dist/test/helm/chart.int.spec.js'], { ...process.env, UPDATE_SNAPSHOTS: '1' });
+await step('npx', ['mocha', 'tools/testbed/dist/test/helm/chart.long.spec.js'], { ...process.env, UPDATE_SNAPSHOTS: '1' });

@@ -39,7 +39,7 @@ const isPublished = (name, version) => {
 const publish = async (options) => {
   await bootstrap();
   // This spec runs publint and attw on the tarballs.
-  npx('mocha', 'tools/testbed/test/packed/manifests.long.spec.ts');
+  npx('mocha', 'tools/testbed/test/packed/manifests.release.spec.ts');
   const { packPackages } = await import('../../tools/testbed/dist/src/pack.js');
   const { version } = JSON.parse(readFileSync(join(root, 'lerna.json'), 'utf8'));
   const directory = mkdtempSync(join(tmpdir(), 'ordermill-release-'));

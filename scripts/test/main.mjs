@@ -6,110 +6,76 @@ import { bootstrap, bootstrapSpecs } from '../build/bootstrap.mjs';
 import { nativeCompiler } from '../build/compile.mjs';
 import { fail, root } from '../shared/checkout.mjs';
 import { isInterrupted, onInterrupt, run } from '../shared/processes.mjs';
+import { saveDurations, secondsOf } from './durations.mjs';
 import { performAll } from './schedule.mjs';
-import { findSpecs, isNamedBy, levels, workspaceOf } from './selection.mjs';
+import { findSpecs, isNamedBy, levels, quickLevels, workspaceOf } from './selection.mjs';
+import { specJobs } from './specs.mjs';
 import { formatSeconds, printSummary } from './summary.mjs';
 
 /** One worker more than CPUs, because specs spend much of their time waiting. */
 const workers = availableParallelism() + 1;
 const maxHeavy = Math.ceil(availableParallelism() / 2);
 
-/** The seconds that the slow tools take on two cores. They must start early, or they would run alone at the end. */
-const toolSeconds = { lint: 90, boundaries: 30, knip: 60 };
+const tool = (name, path, ...args) => ({ name, seconds: secondsOf(name), command: [join(root, path), ...args] });
 
-const tool = (name, path, ...args) => ({
-  name,
-  weight: toolSeconds[name] ?? 10,
-  run: async (_worker, stdio) => {
-    const outcome = await run(process.execPath, [join(root, path), ...args], { cwd: root, stdio });
-    return { ok: outcome === 0, detail: outcome === 0 ? '' : `exit ${outcome}` };
-  },
-});
-
-// Imported late, because it needs packages that bootstrap installs.
-const specs = (level, options) => async (selection) => (await import('./specs.mjs')).specJobs(level, selection, options);
-
-const usual = ['unit', 'int', 'e2e'];
-const checkTools = ['format', 'lint', 'boundaries', 'types'];
-
-const taggedLong = async (selection) => {
-  const jobs = [];
-  for (const level of ['check', ...usual]) jobs.push(...(await specs(level, { isTagged: true })(selection)));
-  return jobs;
-};
-
-const inOtherLayout = async (selection) => {
-  const jobs = [];
-  for (const level of ['e2e', 'long']) jobs.push(...(await specs(level, { hasOtherLayout: true })(selection)));
-  return jobs;
-};
-
-const steps = {
-  format: () => [tool('format', 'node_modules/oxfmt/bin/oxfmt', '--check')],
-  lint: () => [tool('lint', 'node_modules/oxlint/bin/oxlint')],
-  boundaries: () => [tool('boundaries', 'scripts/test/boundaries.mjs')],
-  knip: () => [tool('knip', 'node_modules/knip/bin/knip.js', '--no-config-hints')],
+const tools = {
+  format: [tool('format', 'node_modules/oxfmt/bin/oxfmt', '--check')],
+  lint: [tool('lint', 'node_modules/oxlint/bin/oxlint')],
+  boundaries: [tool('boundaries', 'scripts/test/boundaries.mjs')],
   // The build has checked the packages.
-  types: () => [
+  types: [
     tool('types', nativeCompiler, '-p', 'scripts'),
     tool('types own-shop', nativeCompiler, '-p', 'examples/own-shop', '--noEmit'),
   ],
-  check: specs('check'),
-  unit: specs('unit'),
-  int: specs('int'),
-  e2e: specs('e2e'),
-  long: specs('long'),
-  '@long': taggedLong,
-  properties: async (selection) => (await import('./specs.mjs')).propertyJobs(selection),
-  release: specs('long', { isTagged: true }),
-  layouts: inOtherLayout,
-  versions: specs('versions'),
+  knip: [tool('knip', 'node_modules/knip/bin/knip.js', '--no-config-hints')],
 };
 
-const usage = `Runs the quick tests, or only the named steps:
+const steps = [...levels, 'properties', 'layouts', 'versions', ...Object.keys(tools)];
 
-  ${usual.join(' ')}
-
-Some folders of int and e2e specs, such as the browser's, run in the step long, unless you name them, their package or a title.
-These steps run only when they are named:
-
-  check      the files *.check.spec.ts, and the steps ${checkTools.join(', ')}. npm run check does the same
-  long       the files *.long.spec.ts, the folders and the tests with @long that npm test leaves out, and the steps
-             properties and knip. npm run test:long does the same
-  properties the unit specs whose property tests npm test shortens, with all their runs
-  release    the tests with @release in their title
-  layouts    the shop's system tests, each with the layout of databases, separate or shared, that the other steps leave out
-  knip       unused files, exports and dependencies
-  versions   the library's specs on other versions of PostgreSQL, RabbitMQ and Node, which micromamba downloads
+const usage = `Runs the steps ${quickLevels.join(', ')}, or the steps, specs and folders that you name.
 
 Usage: npm test [-- STEP ... FILE ... OPTION ...]
 
-  FILE             a spec or the end of its path, which runs whole, or a folder, whose long specs need the step "long"
-  --grep TITLE     only tests whose title has this text or regular expression
-  --package NAME   only the specs in packages/NAME or tools/NAME
-  --shard 1/3      only the first of three parts of the jobs, for CI on several machines
+  ${levels.join(' ')}
+                    the specs *.STEP.spec.ts. check includes format, lint, boundaries and types; long includes properties and knip
+  properties        the unit specs whose property tests npm test shortens, with all their runs
+  layouts           the shop's system tests of CI, each in the layout of databases, separate or shared, that CI leaves out
+  versions          the library's specs of CI on other versions of PostgreSQL, RabbitMQ and Node, which micromamba downloads
+  knip              unused files, exports and dependencies
+
+  FILE              a spec, the end of its path, or a folder. All specs of a folder run, unless you also name steps
+  --package NAME    the same for the folder packages/NAME or tools/NAME
+  --grep TITLE      only tests whose title has this text or regular expression
+  --shard 1/3       only the first of three parts of the jobs, for CI on several machines
+  --save-durations  stores how long the specs took in scripts/test/durations.json, by which later runs start the slowest first
 
 Jobs run side by side. The output of a job is shown when it fails, or when it runs alone. To debug a spec, use npx mocha FILE.
-The tests start their own servers, and ignore the shop's settings in your shell, such as AMQP_URL. They download missing programs
-into .artifacts. Only Docker is installed on the system, and only with CI=true or TEST_INSTALL_DOCKER=true.
-A test that lacks a program is skipped or, with CI=true, fails. See CONTRIBUTING.md.`;
+The tests start their own servers, and download missing programs into .artifacts. See tools/testbed/README.md.`;
 
 const logs = join(root, '.artifacts/tests');
+
+const runJob = async (job, worker, stdio) => {
+  // Imported late, because it needs packages that bootstrap installs.
+  if (job.files) return (await import('./run-specs.mjs')).runSpecs(job, worker, stdio);
+  const outcome = await run(process.execPath, job.command, { cwd: root, stdio });
+  return { ok: outcome === 0, detail: outcome === 0 ? '' : `exit ${outcome}` };
+};
 
 /** Runs a job and prints its result. Its output goes to a file and is shown if the job fails; a single job prints directly. */
 const perform = async (job, worker, alone) => {
   const began = performance.now();
   const log = join(logs, `${job.name.replaceAll(/\W+/g, '-')}.log`);
   const output = alone ? 'inherit' : openSync(log, 'w');
-  const result = await job.run(worker, ['ignore', output, output]).catch(async (error) => {
+  const result = await runJob(job, worker, ['ignore', output, output]).catch(async (error) => {
     if (isInterrupted()) await new Promise(() => {});
     return { ok: false, detail: error.stack };
   });
   if (!alone) closeSync(output);
   const { ok, detail } = result;
   if (!ok && !alone) console.log(`\n${readFileSync(log, 'utf8')}`);
-  console.log(`  ${ok ? '✔' : '✘'} ${job.name.padEnd(32)}${formatSeconds(performance.now() - began).padStart(8)}  ${detail}`);
-  return { ...result, name: job.name };
+  const ms = performance.now() - began;
+  console.log(`  ${ok ? '✔' : '✘'} ${job.name.padEnd(44)}${formatSeconds(ms).padStart(8)}  ${detail}`);
+  return { ...result, name: job.name, ms };
 };
 
 const readArguments = () => {
@@ -119,6 +85,7 @@ const readArguments = () => {
         grep: { type: 'string', short: 'g' },
         package: { type: 'string' },
         shard: { type: 'string', default: '1/1' },
+        'save-durations': { type: 'boolean' },
         help: { type: 'boolean', short: 'h' },
       },
       allowPositionals: true,
@@ -128,16 +95,8 @@ const readArguments = () => {
   }
 };
 
-/** With files, --package or --grep, only specs run. Without those options, `check` and `long` include further steps. */
-const stepsFor = (named, isNarrowed) => {
-  if (named.length === 0) return isNarrowed ? levels : usual;
-  const names = new Set(named);
-  if (names.has('long')) names.add('@long');
-  if (isNarrowed) return [...names];
-  if (names.has('long')) names.add('properties').add('knip');
-  if (names.has('check')) for (const name of checkTools) names.add(name);
-  return [...names];
-};
+/** In a whole run, `check` and `long` include further steps. */
+const includedSteps = { check: ['format', 'lint', 'boundaries', 'types'], long: ['properties', 'knip'] };
 
 /** @type {(text: string) => { part: number, parts: number }} */
 const parseShard = (text) => {
@@ -148,18 +107,26 @@ const parseShard = (text) => {
   return { part, parts };
 };
 
+/** A spec that is named runs even if the steps leave out its level, as `test:long` does for quick specs. */
+const listJobs = (names, paths, selection) => {
+  const jobs = names.flatMap((name) => tools[name] ?? specJobs(name, selection));
+  const specs = selection.specs.filter(
+    (spec) => paths.some((path) => isNamedBy(path, spec)) && !jobs.some(({ files }) => files?.includes(spec)),
+  );
+  return [...jobs, ...levels.flatMap((level) => specJobs(level, { ...selection, specs }))];
+};
+
 const main = async () => {
   const { values, positionals } = readArguments();
   if (values.help) return console.log(usage);
-  const isStep = (name) => Object.hasOwn(steps, name);
-  const paths = positionals.filter((name) => !isStep(name));
-  const named = positionals.filter(isStep);
-  const isNarrowed = paths.length > 0 || values.grep !== undefined || values.package !== undefined;
-  // Steps choose their specs themselves.
-  const found = findSpecs(paths, { packageName: values.package, withLong: named.length > 0 || !isNarrowed });
-  const names = stepsFor(named, isNarrowed);
-  const namedSpecs = names.includes('versions') ? [] : found.filter((spec) => paths.some((path) => isNamedBy(path, spec)));
-  const selection = { specs: found, namedSpecs, grep: values.grep, isNarrowed };
+  if (values['save-durations'] && values.grep !== undefined) fail('--save-durations needs whole specs, so leave out --grep');
+  const paths = positionals.filter((name) => !steps.includes(name));
+  const hasPlace = paths.length > 0 || values.package !== undefined;
+  const isNarrowed = hasPlace || values.grep !== undefined;
+  let names = positionals.filter((name) => steps.includes(name));
+  if (names.length === 0) names = hasPlace ? levels : quickLevels;
+  if (!isNarrowed) names = names.flatMap((name) => [name, ...(includedSteps[name] ?? [])]);
+  const selection = { specs: findSpecs(paths, values.package), grep: values.grep, isNarrowed };
   const { part, parts } = parseShard(values.shard);
   const [major, minor] = process.versions.node.split('.').map(Number);
   if (major === 21 || (major === 22 && minor < 13)) {
@@ -168,8 +135,8 @@ const main = async () => {
   }
   const ignoreInterrupts = onInterrupt(130);
   // The tools, such as the linter, need the types of all packages.
-  const runsOnlySpecs = isNarrowed && !names.some((name) => name === 'knip' || checkTools.includes(name));
-  if (runsOnlySpecs) await bootstrapSpecs(found.map(workspaceOf));
+  const runsOnlySpecs = isNarrowed && !names.some((name) => name in tools);
+  if (runsOnlySpecs) await bootstrapSpecs(selection.specs.map(workspaceOf));
   else await bootstrap();
   const { forgetShopSettings } = await import('../shared/shop-settings.mjs');
   forgetShopSettings();
@@ -178,19 +145,14 @@ const main = async () => {
   onInterrupt(130, { cleanUp: stopTestPostgres });
   const began = performance.now();
   mkdirSync(logs, { recursive: true });
-  const jobs = [];
-  for (const name of names) jobs.push(...(await steps[name](selection)));
-  // A spec that is named runs even if the steps leave out its level, as `test:long` does for quick specs.
-  for (const level of levels.filter((each) => !names.includes(each)))
-    jobs.push(...(await specs(level)({ ...selection, specs: namedSpecs })));
-  // Slowest first, so that all workers end at about the same time.
-  jobs.sort((a, b) => (b.weight ?? 0) - (a.weight ?? 0));
-  const ownJobs = jobs.filter((_job, index) => index % parts === part - 1);
+  const jobs = listJobs([...new Set(names)], paths, selection);
+  const ownJobs = jobs.toSorted((a, b) => b.seconds - a.seconds).filter((_job, index) => index % parts === part - 1);
   console.log(`\nRunning ${ownJobs.length} jobs, ${workers} at a time; their output is in .artifacts/tests\n`);
   const results = await performAll(ownJobs, { workers, maxHeavy }, (job, worker) => perform(job, worker, ownJobs.length === 1));
   await stopTestPostgres();
-  if (isNarrowed && results.every(({ ok, passed, skipped }) => ok && !passed && !skipped))
-    fail('no test matches. To run a whole spec, long or not, use: npm test -- FILE');
+  if (runsOnlySpecs && results.every(({ ok, passed, skipped }) => ok && !passed && !skipped))
+    fail('no test matches. To search the slower specs too, name their folder: npm test -- FOLDER --grep TITLE');
+  if (values['save-durations']) saveDurations(results);
   printSummary(results, performance.now() - began);
   process.exit(results.every(({ ok }) => ok) ? 0 : 1);
 };

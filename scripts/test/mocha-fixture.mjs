@@ -12,7 +12,7 @@ import { fail } from '../shared/checkout.mjs';
 import { environment } from '../shared/environment.mjs';
 import { forgetShopSettings } from '../shared/shop-settings.mjs';
 import { workspaces } from '../shared/workspaces.mjs';
-import { compiledPathOf, hasTaggedTests, levelOf, needsServers, sourceOf, tagOf, workspaceOf } from './selection.mjs';
+import { compiledPathOf, levelOf, needsServers, workspaceOf } from './selection.mjs';
 
 const UNIT_TIMEOUT_MS = 20_000;
 
@@ -70,7 +70,6 @@ let stopPostgres;
  */
 export const mochaGlobalSetup = async function () {
   shortenTimeouts(this.suite);
-  checkTags(this.suite);
   if (!needsPostgres(this)) return;
   // Servers end on a normal exit. Unit specs go without these listeners, which keep Ctrl-C from ending an endless loop.
   process.once('SIGINT', () => process.exit(130));
@@ -83,18 +82,6 @@ export const mochaGlobalSetup = async function () {
 
 /** @type {() => Promise<void> | undefined} */
 export const mochaGlobalTeardown = () => stopPostgres?.();
-
-/**
- * The slower step finds tagged tests by the text of their spec, so it would miss a tag that comes from another file.
- * @type {(suite: Mocha.Suite) => void}
- */
-const checkTags = (suite) => {
-  suite.eachTest((test) => {
-    const spec = sourceOf(test.file ?? '');
-    const tag = tagOf(levelOf(spec));
-    if (test.fullTitle().includes(tag) && !hasTaggedTests(spec)) fail(`"${test.title}" would never run. Write ${tag} in ${spec}`);
-  });
-};
 
 /** @type {(runnable: Mocha.Runnable) => boolean} */
 const isOfUnitSpec = ({ file = '' }) => levelOf(file) === 'unit';

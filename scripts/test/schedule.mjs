@@ -1,10 +1,19 @@
 // @ts-check
 
+/** @typedef {import('./folders.mjs').Needs} Needs */
+
+/** @type {(job: Needs, running: readonly Needs[], maxHeavy: number) => boolean} */
+const mayStart = (job, running, maxHeavy) => {
+  if (job.isHeavy && running.filter(({ isHeavy }) => isHeavy).length >= maxHeavy) return false;
+  if (job.usesContainers) return !running.some(({ usesBrowser, usesContainers }) => usesBrowser || usesContainers);
+  if (job.usesBrowser) return !running.some(({ usesContainers }) => usesContainers);
+  return true;
+};
+
 /**
- * Runs jobs in their order, each worker one at a time. A heavy job starts many processes, and several such jobs would starve the CPU until
- * the product's real deadlines expire. So only the first `maxHeavy` workers take heavy jobs, and they take them before any others.
- * Jobs that would disturb any other job come last, one by one.
- * @template {{ isHeavy?: boolean, runsAlone?: boolean }} Job
+ * Runs jobs, each worker one at a time. The slowest start first, so that all workers end at about the same time. Heavy jobs come before
+ * all others, because they must wait for each other.
+ * @template {Needs & { seconds: number }} Job
  * @template Result
  * @param {readonly Job[]} jobs
  * @param {{ workers: number, maxHeavy: number }} limits
@@ -12,18 +21,26 @@
  * @returns {Promise<Result[]>}
  */
 export const performAll = async (jobs, { workers, maxHeavy }, perform) => {
-  const concurrent = jobs.filter(({ runsAlone }) => !runsAlone);
-  const heavy = concurrent.filter(({ isHeavy }) => isHeavy);
-  const light = concurrent.filter(({ isHeavy }) => !isHeavy);
+  const slowestFirst = jobs.toSorted((a, b) => b.seconds - a.seconds);
+  const waiting = [...slowestFirst.filter(({ isHeavy }) => isHeavy), ...slowestFirst.filter(({ isHeavy }) => !isHeavy)];
+  /** @type {Map<Job, Promise<Result>>} */
+  const running = new Map();
   /** @type {Result[]} */
   const results = [];
-  /** @type {(worker: number) => Job | undefined} */
-  const takeJob = (worker) => (worker < maxHeavy && heavy.length > 0 ? heavy.shift() : light.shift());
   /** @type {(worker: number) => Promise<void>} */
   const work = async (worker) => {
-    for (let job = takeJob(worker); job; job = takeJob(worker)) results.push(await perform(job, worker));
+    while (waiting.length > 0) {
+      const job = waiting.find((each) => mayStart(each, [...running.keys()], maxHeavy));
+      if (job === undefined) {
+        await Promise.race(running.values());
+        continue;
+      }
+      waiting.splice(waiting.indexOf(job), 1);
+      const result = perform(job, worker).finally(() => running.delete(job));
+      running.set(job, result);
+      results.push(await result);
+    }
   };
   await Promise.all(Array.from({ length: workers }, (_, worker) => work(worker)));
-  for (const job of jobs.filter(({ runsAlone }) => runsAlone)) results.push(await perform(job, 0));
   return results;
 };

@@ -1,37 +1,47 @@
 // @ts-check
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { basename, join, relative, resolve, sep } from 'node:path';
 import { fail, root } from '../shared/checkout.mjs';
 import { workspaces } from '../shared/workspaces.mjs';
 
+/** The levels of `npm test`. */
+export const quickLevels = ['unit', 'int', 'e2e'];
+
+/** A spec is named NAME.LEVEL.spec.ts, and its level alone says when it runs. */
+export const levels = ['check', ...quickLevels, 'long', 'release'];
+
 /**
- * Finds specs by their sources, because a compiled spec whose source was deleted must not run.
- * @type {() => string[]}
+ * The level of a spec or of its compiled file, such as `long` for `orders.long.spec.ts`.
+ * @type {(file: string) => string | undefined}
  */
-const allSpecs = () =>
-  workspaces()
+export const levelOf = (file) => {
+  const named = basename(file).split('.').slice(1, -2).join('.');
+  return levels.find((level) => level === named);
+};
+
+/** @type {(level: string | undefined) => boolean} */
+export const needsServers = (level) => level !== 'check' && level !== 'unit';
+
+/**
+ * The specs that these paths name: files, compiled files, folders, or the ends of paths. Without paths, all specs. It looks for the
+ * sources, because a compiled spec whose source was deleted must not run.
+ * @type {(paths: readonly string[], packageName?: string) => string[]}
+ */
+export const findSpecs = (paths, packageName) => {
+  const specs = workspaces()
+    .filter((workspace) => packageName === undefined || basename(workspace) === packageName)
     .map((workspace) => join(root, workspace, 'test'))
     .filter(existsSync)
     .flatMap((directory) => readdirSync(directory, { recursive: true, encoding: 'utf8' }).map((path) => join(directory, path)))
     .filter((file) => file.endsWith('.spec.ts'));
-
-/**
- * The specs that these paths name: files, compiled files, folders, or the ends of paths. Without paths, all specs. A file that is named
- * always runs, whereas the long specs of a folder run only with `withLong`.
- * @type {(paths: readonly string[], options: { packageName?: string | undefined, withLong: boolean }) => string[]}
- */
-export const findSpecs = (paths, { packageName, withLong }) => {
-  const specs = allSpecs().filter((file) => packageName === undefined || basename(workspaceOf(file)) === packageName);
   const misnamed = specs.find((file) => levelOf(file) === undefined);
   if (misnamed) fail(`${relative(root, misnamed)} would never run. Name it NAME.LEVEL.spec.ts, with one of ${levels.join(', ')}`);
-  if (paths.length === 0) return withLong ? specs : leaveOutLong(specs);
+  if (paths.length === 0) return specs;
   const found = paths.flatMap((path) => {
-    const named = specs.filter((file) => isNamedBy(path, file));
-    if (named.length > 0) return named;
     const folder = candidatesFor(path).find(existsSync);
-    const inFolder = specs.filter((file) => folder !== undefined && file.startsWith(folder + sep));
-    if (inFolder.length === 0) fail(`"${path}" is neither a step nor a spec. See: npm test -- --help`);
-    return withLong ? inFolder : leaveOutLong(inFolder);
+    const named = specs.filter((file) => isNamedBy(path, file) || (folder !== undefined && file.startsWith(folder + sep)));
+    if (named.length === 0) fail(`"${path}" is neither a step nor a spec. See: npm test -- --help`);
+    return named;
   });
   return [...new Set(found)];
 };
@@ -50,49 +60,6 @@ export const sourceOf = (path) => path.replace(`dist${sep}test`, 'test').replace
  * @type {(path: string) => string[]}
  */
 const candidatesFor = (path) => [resolve(process.env.INIT_CWD ?? '', sourceOf(path)), resolve(sourceOf(path))];
-
-/**
- * Keeps the long specs if there are no others, because then they must be the ones that were meant.
- * @type {(specs: string[]) => string[]}
- */
-const leaveOutLong = (specs) => {
-  const quick = specs.filter((file) => levelOf(file) !== 'long');
-  if (quick.length === 0 || quick.length === specs.length) return specs;
-  console.log(`ordermill: leaving out the long specs (${specs.length - quick.length}). To run them, add the argument "long"`);
-  return quick;
-};
-
-export const levels = ['check', 'unit', 'int', 'e2e', 'long'];
-
-/** @type {(level: string | undefined) => boolean} */
-export const needsServers = (level) => level !== 'check' && level !== 'unit';
-
-/**
- * The tag that moves a test of this level to the next slower step, if its title or the title of one of its suites has it.
- * @type {(level: string | undefined) => string}
- */
-export const tagOf = (level) => (level === 'long' ? '@release' : '@long');
-
-/**
- * Whether a spec has tests that a slower step runs.
- * @type {(spec: string) => boolean}
- */
-export const hasTaggedTests = (spec) => readFileSync(spec, 'utf8').includes(tagOf(levelOf(spec)));
-
-/**
- * Whether a spec has property tests that `npm test` shortens.
- * @type {(spec: string) => boolean}
- */
-export const hasShortenedProperties = (spec) => readFileSync(spec, 'utf8').includes('propertyRuns(');
-
-/**
- * The level that the name of a spec or of its compiled file gives, such as `long` for `orders.long.spec.ts`.
- * @type {(file: string) => string | undefined}
- */
-export const levelOf = (file) => {
-  const named = basename(file).split('.').slice(1, -2).join('.');
-  return levels.find((level) => level === named);
-};
 
 /**
  * The folder of the package or tool that has this file, such as `packages/kernel`.

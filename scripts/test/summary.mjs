@@ -6,6 +6,7 @@
  * @property {string} name
  * @property {boolean} ok
  * @property {string} detail
+ * @property {number} ms
  * @property {number} [passed]
  * @property {number} [failed]
  * @property {number} [skipped]

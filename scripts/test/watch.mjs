@@ -52,7 +52,7 @@ if (values.help) {
 }
 if (positionals.length === 0) fail(`name the spec to run\n\n${usage}`);
 // This ends the process if a path names no spec.
-findSpecs(positionals, { withLong: true });
+findSpecs(positionals);
 
 onInterrupt(0, { graceMs: STOP_MS });
 const watched = workspaces().flatMap((workspace) => [`${workspace}/src`, `${workspace}/test`]);

@@ -13,7 +13,7 @@ import {
 } from '@ordermill/testbed';
 import { expect } from 'chai';
 
-describe('The commands beside a shop with webhooks in one embedded database @release', () => {
+describe('The commands beside a shop with webhooks in one embedded database', () => {
   const since = new Date().toISOString();
   let broker: PrivateRabbitmq | undefined;
   let dataDir: string | undefined;

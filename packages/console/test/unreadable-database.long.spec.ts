@@ -52,7 +52,7 @@ describe('A database that the console cannot read', () => {
     expect(failure).to.have.property('code', 'service_unavailable');
   });
 
-  it('is not one whose only connection is busy for longer than the time to connect @long', async () => {
+  it('is not one whose only connection is busy for longer than the time to connect', async () => {
     const database = new ServiceDatabase('billing', team.pool.options.connectionString ?? '', 1);
     const reads = await Promise.allSettled([database.query({ text: 'select pg_sleep(10.5)' }), database.consumers()]);
     await database.close();

@@ -5,7 +5,7 @@ import { RefusedEvent } from '../src/core/ports.js';
 import { RecordingBus } from './support/recording-bus.js';
 import { idsOf, TestLog } from './support/test-log.js';
 
-describe('The command line of eventing @long', () => {
+describe('The command line of eventing', () => {
   let log: TestLog;
   beforeEach(async () => {
     log = await TestLog.create();

@@ -6,7 +6,7 @@ import { expect } from 'chai';
 import { createHttpUpstream } from '../src/upstream.js';
 import { echo, echoed, gatewayOf, listening, unusedUrl } from './support/servers.js';
 
-describe('The gateway with EXTRA_SERVICES @long', () => {
+describe('The gateway with EXTRA_SERVICES', () => {
   afterEach(stopPrograms);
 
   /** One server stands for all of Ordermill's own services. */

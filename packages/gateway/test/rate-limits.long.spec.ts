@@ -9,7 +9,7 @@ const statusOf = async (url: string, headers: Readonly<Record<string, string>>, 
 const limited = (more: Readonly<Record<string, string>> = {}, count = 1) =>
   startGateways({ ...staticEnv, RATE_LIMIT_PER_MINUTE: '3', TRUST_PROXY: '1', ...more }, count);
 
-describe('Rate limits @long', () => {
+describe('Rate limits', () => {
   for (const store of ['memory', 'postgres'])
     it(`reject a user above the limit at any address, with Retry-After (${store})`, async () => {
       const { url } = await limited({ RATE_LIMIT_STORE: store });

@@ -12,7 +12,7 @@ import {
 import { expect } from 'chai';
 import { runOrdermill } from './support.js';
 
-describe('The commands that reach RabbitMQ @long', () => {
+describe('The commands that reach RabbitMQ', () => {
   let node: PrivateRabbitmq | undefined;
   let url: string;
 

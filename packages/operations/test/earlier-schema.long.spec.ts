@@ -6,7 +6,7 @@ import pg from 'pg';
 import { operationsOptions } from '../src/index.js';
 import { openShopConsole, type ShopConsole } from './support.js';
 
-describe('The console on a database with version 2 of the schema @long', () => {
+describe('The console on a database with version 2 of the schema', () => {
   let ops: ShopConsole;
   let url: string;
   let close: (() => Promise<void>) | undefined;

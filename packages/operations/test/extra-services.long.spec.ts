@@ -13,7 +13,7 @@ import pg from 'pg';
 import { databasesOn } from '../src/index.js';
 import { openShopConsole, type ShopConsole } from './support.js';
 
-describe('The console with EXTRA_SERVICES @long', () => {
+describe('The console with EXTRA_SERVICES', () => {
   const subject = randomUUID();
   let pool: pg.Pool;
   let inventory: Eventing<pg.PoolClient>;

@@ -26,7 +26,7 @@ const createDatabase = async (): Promise<string> => {
   return url.href;
 };
 
-describe('The order service in a Koa application @long', () => {
+describe('The order service in a Koa application', () => {
   it('is the program in its guide', async () => {
     const guide = await readFile(new URL('docs/guides/extending/embed-the-order-service.md', root), 'utf8');
     const source = new URL('packages/standalone/test/support/embedding-program.ts', root);

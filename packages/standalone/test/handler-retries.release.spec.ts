@@ -7,7 +7,7 @@ import { clientOf } from './support/client.js';
 import { withDatabase } from './support/histories.js';
 import { skipWithoutBroker, startServers, startStandalone, tokens } from './support/system.js';
 
-describe('The payment service with retries from its settings, on RabbitMQ @release', () => {
+describe('The payment service with retries from its settings, on RabbitMQ', () => {
   let servers: Awaited<ReturnType<typeof startServers>>;
   let running: Awaited<ReturnType<typeof startStandalone>> | undefined;
   const hourly = 'ordermill.payment.retry.3600000';

@@ -12,7 +12,7 @@ import { createServices, type Services } from '../src/services.js';
 const seconds = 4;
 const maxPerSecond = 5;
 
-describe('Idle services @long', () => {
+describe('Idle services', () => {
   const databaseName = (name: ServiceName): string => `ordermill_${name}`;
   let services: Services | undefined;
   let bus: InProcessEventBus;

@@ -22,7 +22,7 @@ import { expect } from 'chai';
 import Koa from 'koa';
 import pg from 'pg';
 
-describe("A team's code beside the order service @long", () => {
+describe("A team's code beside the order service", () => {
   const databases = new Map<string, string>();
   let orderPool: pg.Pool;
   let shop: EmbeddedServices;

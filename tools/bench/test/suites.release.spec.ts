@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { runSuites, suites } from '../src/index.js';
 import { withShop } from '../src/shop/shops.js';
 
-describe('npm run bench @release', () => {
+describe('npm run bench', () => {
   it('measures every contender of a suite', async function () {
     skipWithoutRabbitmq(this);
     const lines: string[] = [];

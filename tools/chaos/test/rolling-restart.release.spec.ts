@@ -15,7 +15,7 @@ import { type ChaosSystem, startChaosSystem } from '../src/system.js';
 
 const connections = 6;
 
-describe('A rolling restart of every replica under load @release', () => {
+describe('A rolling restart of every replica under load', () => {
   const ended: string[] = [];
   let directory: string;
   let system: ChaosSystem | undefined;

@@ -6,7 +6,7 @@ import { programOrSkip, requireProgram } from '../src/index.js';
 const cwd = fileURLToPath(new URL('../../../../docker/prometheus', import.meta.url));
 const promtool = (...args: readonly string[]) => promisify(execFile)(requireProgram('promtool'), args, { cwd });
 
-describe('The alerts for Prometheus @long', () => {
+describe('The alerts for Prometheus', () => {
   before(function () {
     programOrSkip(this, 'promtool');
   });

@@ -121,7 +121,7 @@ const compile = (examples: readonly Example[]): readonly string[] => {
   return errors;
 };
 
-describe('The examples in doc comments and in the README @long', () => {
+describe('The examples in doc comments and in the README', () => {
   it('compile against the public types', () => {
     const examples = [...readCommentExamples(), ...readReadmeExamples()];
     expect(examples.map(({ path }) => path)).to.include.members(['README.md', 'packages/eventing/src/eventing.ts']);

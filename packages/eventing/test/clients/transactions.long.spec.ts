@@ -16,14 +16,14 @@ const module = new URL('../support/client-services.js', import.meta.url).href;
 
 describe('database clients', () => {
   for (const [name, connect] of Object.entries(services))
-    behavesAsDatabaseClient(name === 'onPg' ? name : `${name} @long`, connect as (url: string) => Promise<Service<unknown>>, {
+    behavesAsDatabaseClient(name, connect as (url: string) => Promise<Service<unknown>>, {
       withConsumers: true,
     });
 
   // The long spec kills processes with the other clients.
   survivesKills('onPg', { module, name: 'onPg' });
 
-  describe('before pg 8.21 @long', () => {
+  describe('before pg 8.21', () => {
     const prototype = pg.Client.prototype as { getTransactionStatus?: unknown };
     const { getTransactionStatus } = prototype;
     before(() => delete prototype.getTransactionStatus);
@@ -32,7 +32,7 @@ describe('database clients', () => {
     behavesAsDatabaseClient('onPg', services.onPg);
   });
 
-  describe('before Kysely 0.29.8 @long', () => {
+  describe('before Kysely 0.29.8', () => {
     const prototype = PostgresDriver.prototype as { commitTransaction: unknown };
     const { commitTransaction } = prototype;
     before(() => {

@@ -34,7 +34,7 @@ const clientWith = (wrapper: Wrapper): typeof pg.Client => {
   return Wrapped;
 };
 
-describe('fromPg @long', () => {
+describe('fromPg', () => {
   for (const [name, wrapper] of Object.entries(wrappers))
     it(
       `commits and rolls back beside a wrapper of pg that ${name}`,

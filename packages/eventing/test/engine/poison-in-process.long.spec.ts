@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { copiesOf, openPoisonedAccounts, others, type PoisonedAccounts } from './poisoned-accounts.js';
 
-describe('A message that crashes the process @long', () => {
+describe('A message that crashes the process', () => {
   let accounts: PoisonedAccounts;
   beforeEach(async () => {
     accounts = await openPoisonedAccounts();

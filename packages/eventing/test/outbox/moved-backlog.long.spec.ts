@@ -4,7 +4,7 @@ import { RecordingBus } from '../support/recording-bus.js';
 import { idsOf, TestLog } from '../support/test-log.js';
 import { checkRandomHistories, empty, History } from './histories.js';
 
-describe('A log that moves between servers @long', () => {
+describe('A log that moves between servers', () => {
   let log: TestLog;
   before(async () => {
     log = await (await TestLog.create()).migrate();

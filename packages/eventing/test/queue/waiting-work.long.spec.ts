@@ -29,7 +29,7 @@ const takeOver = (services: Services, { table }: Kind, ms: number) =>
      where claim is not null`,
   );
 
-describe('Every kind of waiting work @long', () => {
+describe('Every kind of waiting work', () => {
   it('keeps its time and counts its attempts forwards, also when a deploy lowers `attempts`', forEveryKind(keepsCounting));
 
   it('counts its attempts forwards on RabbitMQ', async function () {
@@ -117,7 +117,7 @@ describe('Every kind of waiting work @long', () => {
   );
 });
 
-describe('A handler without a transaction @long', () => {
+describe('A handler without a transaction', () => {
   it('leaves its slot to other events while another transaction holds its inbox record', async function () {
     const services = await Services.create(this, 'on PostgreSQL');
     const [shop, calls] = [services.open(), [] as string[]];
@@ -136,7 +136,7 @@ describe('A handler without a transaction @long', () => {
   });
 });
 
-describe('Timers and events that both wait @long', () => {
+describe('Timers and events that both wait', () => {
   let services: Services;
   beforeEach(async function () {
     services = await Services.create(this, 'on PostgreSQL');

@@ -5,7 +5,7 @@ import { countOf, gate, Services, transports } from '../support/services.js';
 import { day, failureOf, hour, hoursAhead, setTimer } from './moved-time.js';
 
 for (const transport of transports.slice(0, 2))
-  describe(`advance ${transport}${transport === 'on PostgreSQL' ? '' : ' @long'}`, () => {
+  describe(`advance ${transport}`, () => {
     let services: Services;
     beforeEach(async function () {
       services = await Services.create(this, transport);

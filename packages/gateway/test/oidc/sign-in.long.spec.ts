@@ -36,7 +36,7 @@ const signIn = async (started: Started, login?: string, returnTo?: string): Prom
   return (await started.browser.fetch(callback)).headers.get('location');
 };
 
-describe('Sign-in at an OpenID provider @long', () => {
+describe('Sign-in at an OpenID provider', () => {
   it('begins a session, and services get a token of the user', async () => {
     const started = await start();
     expect(await signIn(started)).to.equal('/orders?x=1');
@@ -172,7 +172,7 @@ describe('Sign-in at an OpenID provider @long', () => {
     });
 });
 
-describe('Expired token @long', () => {
+describe('Expired token', () => {
   it('is refreshed once for many requests at several gateways', async () => {
     const started = await start(2);
     await signIn(started);

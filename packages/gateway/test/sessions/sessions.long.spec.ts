@@ -231,7 +231,7 @@ describe('Session', () => {
   });
 });
 
-describe('Request with a session cookie @long', () => {
+describe('Request with a session cookie', () => {
   const evil = 'https://evil.example';
   const attempts: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'from another site': { 'sec-fetch-site': 'cross-site' },

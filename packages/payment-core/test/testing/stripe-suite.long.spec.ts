@@ -9,7 +9,7 @@ import { cards } from '../support/test-cards.js';
 
 const program = fileURLToPath(new URL('../support/stripe-suite-program.js', import.meta.url));
 
-describe('npm run test:stripe @long', () => {
+describe('npm run test:stripe', () => {
   let stripe: FakeStripe;
   beforeEach(async () => {
     stripe = await FakeStripe.listen();

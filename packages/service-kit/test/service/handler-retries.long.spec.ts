@@ -86,7 +86,7 @@ describe('A handler with retries from the settings, without a broker', () => {
     expect(await payments.query({ text: 'select id, rounds, due from eventing.jobs' })).to.deep.equal(waiting);
   });
 
-  it('lets 30,000 later events pass a waiting retry, and then succeeds @long', async () => {
+  it('lets 30,000 later events pass a waiting retry, and then succeeds', async () => {
     const { orders, payments } = await deploy('3600000');
     await fail(orders);
     await orders.query({

@@ -8,7 +8,7 @@ const env = {
   AUTH_STATIC_TOKENS: 'token=demo',
 };
 
-describe('A runner @long', function () {
+describe('A runner', function () {
   this.timeout(60_000); // the tests start whole programs
   it('is live, not ready and answers 503 while it waits for its database, and ends with 0 when asked to, twice', async () => {
     const { child, exited, says, output } = startProgram('lonely-service.js', env);

@@ -107,17 +107,17 @@ describe('Two replicas of a service', () => {
     await expectWakeup(orders, await createEmptyDatabase());
   });
 
-  it('do so behind PgBouncer in session mode @long', async () => {
+  it('do so behind PgBouncer in session mode', async () => {
     await expectWakeup(orders, await startPooler(await createEmptyDatabase(), 'session'));
   });
 
-  it('do so behind PgBouncer in transaction mode with DATABASE_LISTEN_URL, also in an added service @long', async () => {
+  it('do so behind PgBouncer in transaction mode with DATABASE_LISTEN_URL, also in an added service', async () => {
     const database = await createEmptyDatabase();
     const env = { DATABASE_LISTEN_URL: new URL('/postgres', database).href };
     await expectWakeup(added, await startPooler(database, 'transaction'), env);
   });
 
-  it('name that setting if they cannot be woken, unless it is off @long', async () => {
+  it('name that setting if they cannot be woken, unless it is off', async () => {
     const pooled = await startPooler(await createEmptyDatabase(), 'transaction');
     const [silent, log] = [createLogger('silent'), createLogger('silent')];
     const warnings = new Arrivals<string>();

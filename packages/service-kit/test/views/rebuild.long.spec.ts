@@ -56,7 +56,7 @@ describe('A rebuild', () => {
     expect(await tables()).to.have.length(1);
   });
 
-  it('folds streams that are longer than one read @long', async () => {
+  it('folds streams that are longer than one read', async () => {
     await fillLog(service, 5, 900);
     for (let more = 0; more < 4; more += 1)
       await service.accounts.change('z-long', () => Array.from({ length: 700 }, () => credit(1)));
@@ -66,7 +66,7 @@ describe('A rebuild', () => {
     expect(await service.balances()).to.deep.equal(await truth(service));
   });
 
-  it('fails when an event cannot be read, keeps the view, and succeeds after a new request @long', async () => {
+  it('fails when an event cannot be read, keeps the view, and succeeds after a new request', async () => {
     await fillLog(service, 3, 1);
     const setType = (type: string) =>
       service.database.query({
@@ -87,7 +87,7 @@ describe('A rebuild', () => {
     expect(await service.balances()).to.deep.equal(await truth(service));
   });
 
-  it('fails when other objects depend on the table @long', async () => {
+  it('fails when other objects depend on the table', async () => {
     await service.database.query({
       text: `create function nothing() returns trigger language plpgsql as $$ begin return new; end $$;
              create trigger told after insert on accounts for each row execute function nothing()`,
@@ -99,7 +99,7 @@ describe('A rebuild', () => {
     expect(error).to.equal('"accounts" has objects that a new table would lose: trigger told, view rich');
   });
 
-  it('fails when a migration changes the table meanwhile @long', async () => {
+  it('fails when a migration changes the table meanwhile', async () => {
     await fillLog(service, 2, 1);
     let migrated: Promise<unknown> | undefined;
     // The lock keeps the rebuild from ending before the migration has committed.
@@ -114,7 +114,7 @@ describe('A rebuild', () => {
     expect(await tables()).to.have.length(1);
   });
 
-  it('keeps the view when it is cancelled @long', async () => {
+  it('keeps the view when it is cancelled', async () => {
     await fillLog(service, 2_000, 1);
     let cancelling: Promise<unknown> | undefined;
     start((folded) => {

@@ -5,8 +5,8 @@ import { readdir, rm } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { clientOf } from './support/client.js';
-import { findPostmaster } from './support/postmaster.js';
+import { clientOf } from '../support/client.js';
+import { findPostmaster } from '../support/postmaster.js';
 
 describe('The standalone', () => {
   let dataDir: string;
@@ -23,7 +23,7 @@ describe('The standalone', () => {
     const [port = 0] = await freePorts(1);
     const url = `http://localhost:${port}`;
     command = new ShellCommand('exec npm start', {
-      cwd: fileURLToPath(new URL('../../../..', import.meta.url)),
+      cwd: fileURLToPath(new URL('../../../../..', import.meta.url)),
       env: { DATA_DIR: dataDir, PORT: `${port}`, DISPATCH_DELAY_MS: '0', DELIVERY_DELAY_MS: '0', LOG_LEVEL: 'error' },
     });
     await command.printed(`ordermill ready on ${url}\n`);

@@ -1,11 +1,11 @@
 import type { OrderHistory, OrderResponse, Page, PaymentTotal, Problem, VoucherResponse } from '@ordermill/contracts';
 import { mainOf, startProgram, until } from '@ordermill/testbed';
 import { expect } from 'chai';
-import { cleanUp } from './support/clean-up.js';
-import { type Client, clientOf } from './support/client.js';
-import { withDatabase } from './support/histories.js';
-import { listenAt } from './support/live-updates.js';
-import { sharedPostgres, startStandalone, tokens } from './support/system.js';
+import { cleanUp } from '../support/clean-up.js';
+import { type Client, clientOf } from '../support/client.js';
+import { withDatabase } from '../support/histories.js';
+import { listenAt } from '../support/live-updates.js';
+import { sharedPostgres, startStandalone, tokens } from '../support/system.js';
 
 const newKey = async (name: string, role: string): Promise<{ readonly key: string; readonly entry: string }> => {
   const { exited, stdout } = startProgram(mainOf('cli'), {}, ['keys', 'new', name, role]);
@@ -22,7 +22,7 @@ const post = (client: Client, path: string, body: object = {}): Promise<Response
   client.call(path, { method: 'POST', body: JSON.stringify(body) });
 const cancel = (client: Client, id: string): Promise<Response> => client.call(`/api/orders/${id}`, { method: 'DELETE' });
 
-describe('A shop with a storefront and a warehouse @long', () => {
+describe('A shop with a storefront and a warehouse', () => {
   let url: string;
   let databaseUrl: string;
   let storefront: Client;

@@ -4,7 +4,7 @@ import { expect } from 'chai';
 
 const file = fileURLToPath(new URL('run-program.js', import.meta.url));
 
-describe('runOneService @long', function () {
+describe('runOneService', function () {
   this.timeout(120_000);
 
   it('tells the gateway about the added services', async () => {

@@ -10,7 +10,7 @@ interface Progress {
   readonly eventsRead: number;
 }
 
-describe('Rebuilt views @release', () => {
+describe('Rebuilt views', () => {
   let system: TestSystem;
 
   before(async function () {

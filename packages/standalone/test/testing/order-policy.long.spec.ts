@@ -123,14 +123,14 @@ describe('An OrderPolicy', () => {
       expect((await post(user, { items }, headers)).status).to.equal(201);
     });
 
-  it('delays only its own request when it hangs, and then answers 503 @long', async () => {
+  it('delays only its own request when it hangs, and then answers 503', async () => {
     check = ({ userId }) => (userId === 'slow' ? new Promise(() => undefined) : undefined);
     const slow = post('slow', { items }, { 'Idempotency-Key': 'one' });
     expect((await Promise.race([slow, post('quick')])).status).to.equal(201);
     expect((await slow).status).to.equal(503);
   });
 
-  it('stops the start if a use case with a repository of its own would call it unguarded @long', async () => {
+  it('stops the start if a use case with a repository of its own would call it unguarded', async () => {
     class OwnRepository extends OrderRepository {
       change(): never {
         throw new Error('not used');

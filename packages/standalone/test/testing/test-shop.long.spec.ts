@@ -136,7 +136,7 @@ describe('startTestShop', () => {
     expect(await rejectionOf(publishing)).to.include('use given()');
   });
 
-  it("does not move the shop's time because another service's database has the time of an earlier test @long", async () => {
+  it("does not move the shop's time because another service's database has the time of an earlier test", async () => {
     class FromAnEarlierTest1770000000000 {
       async up(runner: { query(text: string): Promise<unknown> }) {
         await runner.query(`insert into eventing.clock (offset_ms) values (${30 * dayMs})`);
@@ -156,7 +156,7 @@ describe('startTestShop', () => {
     expect([ofShop, ofStale].map((ms = NaN) => Math.abs(Math.round(ms / dayMs)))).to.deep.equal([0, 30]);
   });
 
-  it('keeps the events and the time of two shops apart @long', async () => {
+  it('keeps the events and the time of two shops apart', async () => {
     const otherNotes = createNotes();
     const other = await startTestShop({ services: [otherNotes.module], env });
     const [here, there] = [await place(), await place(other)];
@@ -171,7 +171,7 @@ describe('startTestShop', () => {
       .and.not.to.include(`order.created ${there.id}`);
   });
 
-  it('removes its server when the test is killed @long', async () => {
+  it('removes its server when the test is killed', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'test-shop-'));
     await chmod(folder, 0o711);
     const program = `import { startTestShop } from '@ordermill/standalone/testing'; await startTestShop(); console.log('started');`;
@@ -193,7 +193,7 @@ describe('startTestShop', () => {
     expect(error.code).to.equal('ECONNREFUSED');
   });
 
-  it('leaves no process, folder or handle behind without a server @long', async () => {
+  it('leaves no process, folder or handle behind without a server', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'test-shop-'));
     await chmod(folder, 0o711);
     const program = `

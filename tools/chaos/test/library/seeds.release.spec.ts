@@ -4,7 +4,7 @@ import { libraryReportOf } from '../../src/library/report.js';
 import { runLibraryChaos } from '../../src/library/run.js';
 import { progressOn } from '../../src/report.js';
 
-describe('npm run chaos -- --library @release', () => {
+describe('npm run chaos -- --library', () => {
   // The first has an outage that is long enough for a stall. The second has two deploys and a freeze among short faults. In the third, the publisher
   // changes first, and the consumers' old instances stop before the new ones start.
   for (const [broker, seed] of [

@@ -20,7 +20,7 @@ const chart = `${root}docker/helm`;
 const production = ['--values', `${chart}/values-production.yaml`];
 const ownShop = ['--values', `${root}tools/testbed/test/helm/own-shop-values.yaml`];
 
-describe('the Helm chart @long', () => {
+describe('the Helm chart', () => {
   let helm: string;
 
   before(function () {
@@ -177,7 +177,7 @@ const compareWithSnapshot = async (name: string, rendered: string): Promise<void
   await run('diff', ['--unified', '--ignore-blank-lines', snapshot, actual]).catch((error: unknown) => {
     const { stdout } = error as { readonly stdout: string };
     throw new Error(
-      `The chart renders something new. If it is right, run: UPDATE_SNAPSHOTS=1 npm test -- chart.int.spec.ts\n${stdout}`,
+      `The chart renders something new. If it is right, run: UPDATE_SNAPSHOTS=1 npm test -- chart.long.spec.ts\n${stdout}`,
     );
   });
 };

@@ -8,7 +8,7 @@ import { createdOwnShop } from './new-project.js';
 const commands = { Yarn: 'npx --yes -p @yarnpkg/cli-dist@4.18.1 yarn', pnpm: 'npx --yes pnpm@10' };
 
 for (const [name, command] of Object.entries(commands))
-  describe(`With ${name} @release`, function () {
+  describe(`With ${name}`, function () {
     this.timeout(900_000);
     let env: NodeJS.ProcessEnv;
     before(async () => {

@@ -46,7 +46,7 @@ const loadFakes = async (project: string): Promise<Fakes> => {
   } as Fakes;
 };
 
-describe('A shop of your own that began with Paywell, and then got a Stripe key @release', function () {
+describe('A shop of your own that began with Paywell, and then got a Stripe key', function () {
   this.timeout(900_000);
   const closers: (() => Promise<unknown>)[] = [];
   let paywell: FakePaywell;

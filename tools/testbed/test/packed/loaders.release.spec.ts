@@ -55,7 +55,7 @@ const commands = {
   'a bundle of webpack': 'npx webpack ./main.mjs --target node --mode none --stats errors-only -o .. && node ../main.js',
 };
 
-describe('The packed library @release', function () {
+describe('The packed library', function () {
   this.timeout(900_000); // installing from npm may take long on the first run
   let directory: string;
   let env: NodeJS.ProcessEnv;

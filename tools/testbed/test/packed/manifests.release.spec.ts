@@ -6,7 +6,7 @@ import { repository, ShellCommand } from '../../src/index.js';
 import { publishedPackages } from '../../src/pack.js';
 import { tarballOf } from './support.js';
 
-describe('The tarball @release', () => {
+describe('The tarball', () => {
   for (const { name, exports = {} } of publishedPackages())
     describe(`of ${name}`, () => {
       let tarball: string;

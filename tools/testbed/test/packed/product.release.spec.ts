@@ -13,7 +13,7 @@ import {
 import { commitFiles, deliverOrder, env, portalScript, shell } from '../support/newcomer.js';
 import { sharedBroker } from './support.js';
 
-describe('Ordermill without a checkout @release', function () {
+describe('Ordermill without a checkout', function () {
   this.timeout(1_200_000); // npm installs all development dependencies to build from git
   let directory: string;
   const closing: (() => Promise<void>)[] = [];

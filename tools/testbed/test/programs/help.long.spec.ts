@@ -15,7 +15,7 @@ const programsOf = (folder: string): readonly string[] => {
   return (typeof bin === 'string' ? [bin] : Object.values(bin)).map((file) => join(folder, file));
 };
 
-describe('A published program @long', () => {
+describe('A published program', () => {
   const programs = readdirSync(join(repository, 'packages')).flatMap((name) => programsOf(`packages/${name}`));
   let directory: string;
 

@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { readRecord, releasesWith, repository } from '../../src/releases/records.js';
 import { usageOf } from '../../src/releases/usage.js';
 
-describe('This version @long', () => {
+describe('This version', () => {
   let usage: readonly string[];
   before(async () => {
     usage = await usageOf(repository);

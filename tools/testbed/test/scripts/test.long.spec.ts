@@ -18,7 +18,7 @@ import {
 
 const unitSpec = join(repository, 'packages/service-kit/test/service/module.unit.spec.ts');
 const databaseSpec = join(repository, 'packages/voucher-core/test/adapters/postgres/repositories.int.spec.ts');
-const brokerSpec = join(repository, 'packages/operations/test/commands.int.spec.ts');
+const brokerSpec = join(repository, 'packages/operations/test/commands.long.spec.ts');
 const longSpec = 'cron/planned-times.long.spec.ts';
 
 const run = async (script: string, args: readonly string[], env: Environment = {}) => {

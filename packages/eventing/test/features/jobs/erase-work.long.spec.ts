@@ -8,7 +8,7 @@ import { numbered, withServices } from './support.js';
 const filter = { extensions: { tenant: 'ann' } };
 const eventOf = (text: string, tenant = 'ann') => ({ type: 'thing.made', subject: 's', data: { text }, extensions: { tenant } });
 
-describe('erase, while work continues, @long', () => {
+describe('erase, while work continues,', () => {
   const kinds = [
     ...transports.flatMap((transport) =>
       [{}, { ordered: true }, { transaction: false }].map((options) => ({ transport, options, isTimer: false })),

@@ -23,7 +23,7 @@ describe('A tracked job', () => {
   const consumers: Record<string, ConsumerOptions> = { plain: {}, detached: { transaction: false }, ordered: { ordered: true } };
 
   for (const [consumer, options] of Object.entries(consumers))
-    describe(`of a consumer that is ${consumer}${consumer === 'plain' ? '' : ' @long'}`, () => {
+    describe(`of a consumer that is ${consumer}`, () => {
       let services: Services;
       let worker: Shop;
       /** Only publishes, and never starts. */

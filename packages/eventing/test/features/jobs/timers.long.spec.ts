@@ -9,7 +9,7 @@ import { untilOneWaits, withServices } from './support.js';
 
 const hour = 3_600_000;
 
-describe("A timer with ifExists: 'keep' @long", () => {
+describe("A timer with ifExists: 'keep'", () => {
   for (const consumer of [undefined, 'named'])
     it(
       `stays while it waits, and runs after a running one, ${consumer ? 'with' : 'without'} a consumer`,
@@ -141,7 +141,7 @@ describe("A timer with ifExists: 'keep' @long", () => {
     );
 });
 
-describe('A timer with cron @long', () => {
+describe('A timer with cron', () => {
   const timer = {
     consumer: 'work',
     key: 'report',
@@ -331,7 +331,7 @@ describe('A timer with cron @long', () => {
   );
 });
 
-describe('A waiting timer @long', () => {
+describe('A waiting timer', () => {
   for (const consumer of [undefined, 'named'])
     it(
       `prevents the removal of its subscription, ${consumer ? 'with' : 'without'} a consumer`,

@@ -17,7 +17,7 @@ describe('A saga whose events had to wait', () => {
 
   for (const transport of transports)
     for (const gap of transport === 'within a process' ? ['pause'] : ['pause', 'stop'])
-      it(`handles the answers before the overdue deadlines after a ${gap}, ${transport}${transport === 'on RabbitMQ' ? ' @long' : ''}`, async function () {
+      it(`handles the answers before the overdue deadlines after a ${gap}, ${transport}`, async function () {
         services = await Services.create(this, transport);
         const { shop, saga } = open();
         await shop.start();

@@ -37,7 +37,7 @@ const rabbitmqCluster = () => {
 const publishers = 5;
 const meanwhile = 100;
 
-describe('RabbitMqEventBus on a cluster @release', function () {
+describe('RabbitMqEventBus on a cluster', function () {
   this.timeout(900_000); // three brokers restart beside other jobs
   const { nodes, queues } = rabbitmqCluster();
   const opened: RabbitMqEventBus[] = [];

@@ -76,7 +76,7 @@ class RabbitMqHarness implements BusHarness {
   };
 }
 
-describe('on RabbitMQ @long', () => {
+describe('on RabbitMQ', () => {
   const harness = new RabbitMqHarness();
 
   before(async function () {

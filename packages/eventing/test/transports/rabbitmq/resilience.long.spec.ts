@@ -13,7 +13,7 @@ import { rabbitmqBuses } from '../../support/rabbitmq.js';
 const failure = { reason: 'exhausted', error: 'Error: no', stack: '', tries: 1 } as const;
 const event = (n = 1) => testEvent('stock.moved', 'one', n);
 
-describe('RabbitMqEventBus @long', () => {
+describe('RabbitMqEventBus', () => {
   const { open, running, names } = rabbitmqBuses();
 
   const subscribe = async (
@@ -149,7 +149,7 @@ describe('RabbitMqEventBus @long', () => {
 const none = '0.000001';
 const plenty = '0.6';
 
-describe('RabbitMqEventBus while the broker blocks publishers @long', () => {
+describe('RabbitMqEventBus while the broker blocks publishers', () => {
   const { open, running } = rabbitmqBuses();
   const limitMemory = (fraction: string) => running().node.rabbitmqctl('set_vm_memory_high_watermark', fraction);
 

@@ -31,7 +31,7 @@ const configOf = (directory: string, tlsPort: number): string => `[{rabbit, [
   {ssl_options, [{cacertfile, "${directory}/ca.pem"}, {certfile, "${directory}/localhost.pem"}, {keyfile, "${directory}/localhost.key"},
     {verify, verify_peer}, {fail_if_no_peer_cert, true}]}]}].\n`;
 
-describe('RabbitMqEventBus on a broker with restrictions @long', () => {
+describe('RabbitMqEventBus on a broker with restrictions', () => {
   const opened: RabbitMqEventBus[] = [];
   const closing: (() => Promise<void>)[] = [];
   let broker: PrivateRabbitmq;

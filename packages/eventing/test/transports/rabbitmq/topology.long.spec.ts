@@ -10,7 +10,7 @@ import { rabbitmqBuses } from '../../support/rabbitmq.js';
 const failure = { reason: 'exhausted', error: 'Error: no', stack: '', tries: 1 } as const;
 const quorum = { 'x-queue-type': 'quorum' };
 
-describe('RabbitMqEventBus with existing queues that have other arguments @long', () => {
+describe('RabbitMqEventBus with existing queues that have other arguments', () => {
   const { open, running, names } = rabbitmqBuses();
 
   const declare = (queue: string, options: Options.AssertQueue) =>
@@ -88,7 +88,7 @@ describe('RabbitMqEventBus with existing queues that have other arguments @long'
 const rounds = 5;
 const namespaces = 6;
 
-describe('Declarations on RabbitMQ @long', () => {
+describe('Declarations on RabbitMQ', () => {
   const { open } = rabbitmqBuses();
 
   /** Starts two buses at the same time. Both publish as soon as they have subscribed. */

@@ -11,7 +11,7 @@ const card = '4242424242424242';
 const dayFromNow = (days: number): string => new Date(Date.now() + days * 86_400_000).toISOString().slice(0, 10);
 const theseDays = `from=${dayFromNow(-1)}&to=${dayFromNow(1)}`;
 
-describe('The books of a merchant who gives credit @long', () => {
+describe('The books of a merchant who gives credit', () => {
   let service: PaymentService;
   before(async () => (service = await startPaymentService({ PAYMENT_POLICY: 'credit-limit', CREDIT_LIMIT: '20.00' })));
   after(() => service.close());
@@ -52,7 +52,7 @@ describe('The books of a merchant who gives credit @long', () => {
   });
 });
 
-describe('The books of a merchant @long', () => {
+describe('The books of a merchant', () => {
   let stripe: FakeStripe;
   let service: PaymentService;
 

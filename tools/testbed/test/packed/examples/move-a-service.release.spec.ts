@@ -9,7 +9,7 @@ import { sharedBroker, tarballOf } from '../support.js';
 
 const guide = await readFile(new URL('../../../../../../docs/guides/library/move-a-service.md', import.meta.url), 'utf8');
 
-describe('guide to moving a service @release', function () {
+describe('guide to moving a service', function () {
   this.timeout(900_000); // installing from npm may take long on the first run
   const closing: (() => Promise<void>)[] = [];
   let cwd: string;

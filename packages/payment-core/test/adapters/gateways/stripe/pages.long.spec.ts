@@ -8,7 +8,7 @@ import { deliveries } from '../../../support/stripe-webhooks.js';
 const PUBLIC_URL = 'https://orders.example';
 const good = '4242424242424242';
 
-describe('Stripe Checkout @long', () => {
+describe('Stripe Checkout', () => {
   let stripe: FakeStripe;
   let service: PaymentService;
 
@@ -243,7 +243,7 @@ describe('Stripe Checkout @long', () => {
   });
 });
 
-describe('Stripe Checkout, when the time to pay ends @long', () => {
+describe('Stripe Checkout, when the time to pay ends', () => {
   it('confirms an order that was paid without a webhook, and closes the page of another', async () => {
     const [service, stripe] = await startWithStripe({ PAYMENT_EXPIRY_MS: '600000', CARD_ENTRY: 'hosted' });
     try {

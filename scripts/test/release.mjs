@@ -1,0 +1,18 @@
+// @ts-check
+// The tests before a release. They take long, so a step that fails does not stop the others.
+import { root } from '../shared/checkout.mjs';
+import { onInterrupt, run } from '../shared/processes.mjs';
+
+/** Each step stops its servers or its cluster first. */
+const STOP_MS = 60_000;
+
+const steps = [['scripts/test/main.mjs', 'release', 'layouts', 'versions'], ['scripts/run/cluster.mjs']];
+
+onInterrupt(130, { graceMs: STOP_MS });
+const failed = [];
+for (const args of steps) {
+  const outcome = await run(process.execPath, args, { cwd: root });
+  if (outcome !== 0) failed.push(args.join(' '));
+}
+for (const command of failed) console.error(`ordermill: failed: node ${command}`);
+process.exit(failed.length === 0 ? 0 : 1);
