@@ -1,7 +1,5 @@
-import { spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { EventEmitter, once } from 'node:events';
-import { fileURLToPath } from 'node:url';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';
@@ -13,7 +11,7 @@ import { testServerUrl } from '../src/testing/index.js';
 import { sharedRabbitmqUrl } from './support/rabbitmq.js';
 
 /** Creates an empty database. */
-const openPool = async (): Promise<pg.Pool> => {
+export const openPool = async (): Promise<pg.Pool> => {
   const name = `test_${randomUUID().replaceAll('-', '')}`;
   const server = new pg.Client(testServerUrl());
   await server.connect();
@@ -40,8 +38,8 @@ const inTransaction = async <Result>(pool: pg.Pool, work: (tx: pg.PoolClient) =>
   }
 };
 
-for (const transport of ['within a process', 'on RabbitMQ']) {
-  describe(`createEventing, ${transport}${transport === 'on RabbitMQ' ? ' @long' : ''}`, () => {
+export const describeEventing = (transport: 'within a process' | 'on RabbitMQ') =>
+  describe(`createEventing, ${transport}`, () => {
     let broker: string | undefined;
     let pool: pg.Pool;
     const opened: { stop(): Promise<void> }[] = [];
@@ -423,19 +421,3 @@ for (const transport of ['within a process', 'on RabbitMQ']) {
       expect(years).to.deep.equal([2026, 2026]);
     });
   });
-}
-
-describe('createEventing with `migrate: false` @long', () => {
-  it('starts only after the command `migrate`', async () => {
-    const pool = await openPool();
-    const eventing = createEventing({ service: 'billing', database: fromPg(pool), migrate: false });
-    const command = fileURLToPath(new URL('../src/cli.js', import.meta.url));
-    const exitOf = (name: string) =>
-      spawnSync(process.execPath, [command, name, '--url', String(pool.options.connectionString)]).status;
-    expect(String(await eventing.start().catch((error: unknown) => error))).to.match(/Run: npx/);
-    expect(['status', 'migrate', 'status'].map(exitOf)).to.deep.equal([1, 0, 0]);
-    expect(await eventing.start()).to.include({ attached: true });
-    await eventing.stop();
-    await pool.end();
-  });
-});

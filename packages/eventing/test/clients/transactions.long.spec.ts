@@ -20,7 +20,7 @@ describe('database clients', () => {
       withConsumers: true,
     });
 
-  // The long spec kills processes with the other clients.
+  // clients.long.spec.ts kills processes with the other clients.
   survivesKills('onPg', { module, name: 'onPg' });
 
   describe('before pg 8.21', () => {

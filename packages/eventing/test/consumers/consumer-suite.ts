@@ -5,10 +5,10 @@ import { expect } from 'chai';
 import { PermanentError, type ReceivedMessage } from '../../src/index.js';
 import { republish } from '../../src/outbox/republish.js';
 import { Arrivals, withChannel } from '../../src/testing/index.js';
-import { gate, Services, subjects, textOf, transports, writeEffect } from '../support/services.js';
+import { gate, Services, subjects, textOf, type Transport, writeEffect } from '../support/services.js';
 
-for (const transport of transports)
-  describe(`Consumers, ${transport}${transport === 'on RabbitMQ' ? '' : ' @long'}`, () => {
+export const describeConsumers = (transport: Transport) =>
+  describe(`Consumers, ${transport}`, () => {
     let services: Services;
     beforeEach(async function () {
       services = await Services.create(this, transport);

@@ -6,11 +6,11 @@ import { countHeld, listHeldSubjects } from '../../src/queue/held-subjects.js';
 import { redriveHeaders } from '../../src/transports/rabbitmq/messages.js';
 import { withChannel } from '../../src/testing/index.js';
 import { peek } from '../support/rabbitmq.js';
-import { Services, textOf, transports, writeEffect } from '../support/services.js';
+import { Services, textOf, type Transport, writeEffect } from '../support/services.js';
 import { bySubject, checkOrderUnderFaults } from './order-under-faults.js';
 
-for (const transport of transports)
-  describe(`An ordered consumer, ${transport}${transport === 'on PostgreSQL' ? '' : ' @long'}`, () => {
+export const describeOrderedConsumer = (transport: Transport) =>
+  describe(`An ordered consumer, ${transport}`, () => {
     let services: Services;
     beforeEach(async function () {
       services = await Services.create(this, transport);

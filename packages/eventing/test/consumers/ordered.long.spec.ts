@@ -1,6 +1,10 @@
 import { withServices } from '../features/jobs/support.js';
 import { transports } from '../support/services.js';
 import { checkOrderUnderFaults } from './order-under-faults.js';
+import { describeOrderedConsumer } from './ordered-suite.js';
+
+describeOrderedConsumer('within a process');
+describeOrderedConsumer('on RabbitMQ');
 
 for (const transport of transports)
   describe(`An ordered consumer, ${transport}`, () => {

@@ -63,14 +63,14 @@ describe('The migration lock', () => {
 
   it('lets a replica wait while another creates an index concurrently', async () => migrateTogether(await createEmptyDatabase()));
 
-  it('does so behind PgBouncer in transaction mode @long', async function () {
+  it('does so behind PgBouncer in transaction mode', async function () {
     programOrSkip(this, 'pgbouncer');
     const pooler = await startPgbouncer(await createEmptyDatabase());
     closing.push(pooler.stop);
     await migrateTogether(pooler.url);
   });
 
-  it('is released with an explanation if it takes the only connection of a pooler @long', async function () {
+  it('is released with an explanation if it takes the only connection of a pooler', async function () {
     programOrSkip(this, 'pgbouncer');
     const url = await createEmptyDatabase();
     const pooler = await startPgbouncer(url, 'transaction', 'default_pool_size = 1');

@@ -157,7 +157,7 @@ describe('A COMMIT that begins the next transaction', () => {
   );
 
   it(
-    'does not blame a tracked job whose result has waited for longer than query_timeout @long',
+    'does not blame a tracked job whose result has waited for longer than query_timeout',
     withServices(async (services) => {
       const pool = new pg.Pool({ connectionString: services.url, query_timeout: 2_000 });
       const shop = services.open({ database: fromPg(pool) });
@@ -216,7 +216,7 @@ describe('A COMMIT that begins the next transaction', () => {
   };
   for (const [name, adapt] of Object.entries(hooks))
     it(
-      `is not used if the service ${name} @long`,
+      `is not used if the service ${name}`,
       withServices(async (services) => {
         const { chained } = await startBacklog(services, undefined, { database: adapt(services.pool) });
         expect(await services.effects(3)).to.deep.equal(['a', 'b', 'c']);

@@ -12,6 +12,7 @@ import { createDatabase } from './databases.js';
 import { peek, sharedRabbitmqUrl } from './rabbitmq.js';
 
 export const transports = ['within a process', 'on PostgreSQL', 'on RabbitMQ'] as const;
+export type Transport = (typeof transports)[number];
 
 /** A database and a namespace for services that record their effects in a table. */
 export class Services {
@@ -31,7 +32,7 @@ export class Services {
 
   static async create(
     test: Mocha.Context,
-    transport: (typeof transports)[number] = 'within a process',
+    transport: Transport = 'within a process',
     { isMigrated = true } = {},
   ): Promise<Services> {
     const broker = transport === 'on RabbitMQ' ? await sharedRabbitmqUrl(test) : undefined;

@@ -1,0 +1,3 @@
+import { describeConsumers } from './consumer-suite.js';
+
+describeConsumers('on RabbitMQ');

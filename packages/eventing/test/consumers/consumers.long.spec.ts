@@ -1,0 +1,4 @@
+import { describeConsumers } from './consumer-suite.js';
+
+describeConsumers('within a process');
+describeConsumers('on PostgreSQL');

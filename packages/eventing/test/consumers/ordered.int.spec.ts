@@ -1,0 +1,3 @@
+import { describeOrderedConsumer } from './ordered-suite.js';
+
+describeOrderedConsumer('on PostgreSQL');

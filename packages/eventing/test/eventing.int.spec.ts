@@ -1,0 +1,3 @@
+import { describeEventing } from './eventing-suite.js';
+
+describeEventing('within a process');
