@@ -1,7 +1,7 @@
 import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
+import { inspect, parseArgs } from 'node:util';
 import { bootstrap, bootstrapSpecs } from '../build/bootstrap.mjs';
 import { nativeCompiler } from '../build/compile.mjs';
 import { fail, root } from '../shared/checkout.mjs';
@@ -30,7 +30,7 @@ const tools = {
   knip: [tool('knip', 'node_modules/knip/bin/knip.js', '--no-config-hints')],
 };
 
-const steps = [...levels, 'properties', 'layouts', 'versions', ...Object.keys(tools)];
+const steps = new Set([...levels, 'properties', 'layouts', 'versions', ...Object.keys(tools)]);
 
 const usage = `Runs the steps ${quickLevels.join(', ')}, or the steps, specs and folders that you name.
 
@@ -66,9 +66,9 @@ const perform = async (job, worker, alone) => {
   const began = performance.now();
   const log = join(logs, `${job.name.replaceAll(/\W+/g, '-')}.log`);
   const output = alone ? 'inherit' : openSync(log, 'w');
-  const result = await runJob(job, worker, ['ignore', output, output]).catch(async (error) => {
+  const result = await runJob(job, worker, ['ignore', output, output]).catch(async (/** @type {unknown} */ error) => {
     if (isInterrupted()) await new Promise(() => {});
-    return { ok: false, detail: error.stack };
+    return { ok: false, detail: inspect(error) };
   });
   if (!alone) closeSync(output);
   const { ok, detail } = result;
@@ -120,10 +120,10 @@ const main = async () => {
   const { values, positionals } = readArguments();
   if (values.help) return console.log(usage);
   if (values['save-durations'] && values.grep !== undefined) fail('--save-durations needs whole specs, so leave out --grep');
-  const paths = positionals.filter((name) => !steps.includes(name));
+  const paths = positionals.filter((name) => !steps.has(name));
   const hasPlace = paths.length > 0 || values.package !== undefined;
   const isNarrowed = hasPlace || values.grep !== undefined;
-  let names = positionals.filter((name) => steps.includes(name));
+  let names = positionals.filter((name) => steps.has(name));
   if (names.length === 0) names = hasPlace ? levels : quickLevels;
   if (!isNarrowed) names = names.flatMap((name) => [name, ...(includedSteps[name] ?? [])]);
   const selection = { specs: findSpecs(paths, values.package), grep: values.grep, isNarrowed };

@@ -5,8 +5,9 @@
 /** @type {(job: Needs, running: readonly Needs[], maxHeavy: number) => boolean} */
 const mayStart = (job, running, maxHeavy) => {
   if (job.isHeavy && running.filter(({ isHeavy }) => isHeavy).length >= maxHeavy) return false;
-  if (job.usesContainers) return !running.some(({ usesBrowser, usesContainers }) => usesBrowser || usesContainers);
-  if (job.usesBrowser) return !running.some(({ usesContainers }) => usesContainers);
+  // The private Docker engine supports one run at a time.
+  if (running.some(({ usesContainers }) => usesContainers)) return !job.usesBrowser && !job.usesContainers;
+  if (running.some(({ usesBrowser }) => usesBrowser)) return !job.usesContainers;
   return true;
 };
 

@@ -1,70 +1,62 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect } from 'chai';
+import { repository } from '../../src/index.js';
 
 interface Job {
+  readonly folder: string;
   readonly files: readonly string[];
-  readonly filter: readonly string[];
   readonly layout?: string;
+  readonly usesBrowser?: boolean;
 }
 
 const importScript = (name: string): Promise<unknown> =>
   import(new URL(`../../../../../scripts/test/${name}.mjs`, import.meta.url).href);
-const { findSpecs, hasTaggedTests, levelOf, levels, tagOf } = (await importScript('selection')) as {
-  findSpecs: (paths: string[], options: object) => string[];
-  hasTaggedTests: (spec: string) => boolean;
-  levelOf: (spec: string) => string;
-  levels: string[];
-  tagOf: (level: string) => string;
-};
-const { propertyJobs, specJobs } = (await importScript('specs')) as {
-  propertyJobs: (selection: object) => Job[];
-  specJobs: (level: string, selection: object, options?: object) => Job[];
-};
-
-/** Whether a job runs a test with this title. Its filter is empty, or `--fgrep TAG`, perhaps with `--invert`. */
-const runs = ({ files, filter }: Job, spec: string, title: string): boolean => {
-  const [, tag = ''] = filter;
-  if (!files.includes(spec)) return false;
-  return filter.includes('--invert') ? !title.includes(tag) : title.includes(tag);
-};
+const { findSpecs, levels } = (await importScript('selection')) as { findSpecs: (paths: string[]) => string[]; levels: string[] };
+const { specJobs } = (await importScript('specs')) as { specJobs: (step: string, selection: object) => Job[] };
+const { needsOfFolders } = (await importScript('folders')) as { needsOfFolders: object };
 
 describe('The steps of the tests', () => {
-  const specs = findSpecs([], { withLong: true });
-  const selection = { specs, namedSpecs: [], isNarrowed: false };
+  const specs = findSpecs([]);
+  const jobsOf = (...steps: string[]) => steps.flatMap((step) => specJobs(step, { specs, isNarrowed: false }));
+  const filesOf = (...steps: string[]) => jobsOf(...steps).flatMap(({ files }) => files);
 
-  it('run each test once', () => {
-    const jobs: Job[] = [];
-    for (const level of levels) jobs.push(...specJobs(level, selection), ...specJobs(level, selection, { isTagged: true }));
-    expect(specs.map(levelOf)).to.include.members(levels);
-    for (const spec of specs) {
-      const titles = hasTaggedTests(spec) ? ['a test', `a test ${tagOf(levelOf(spec))}`] : ['a test'];
-      for (const title of titles) {
-        const running = jobs.filter((job) => runs(job, spec, title));
-        expect(running, `${spec}: ${title}`).to.have.length(1);
-      }
+  it('run each spec once, in the step that its name gives', () => {
+    expect(filesOf(...levels)).to.have.members(specs);
+    for (const level of levels) {
+      expect(filesOf(level), level).not.to.deep.equal([]);
+      for (const file of filesOf(level)) expect(file).to.include(`.${level}.spec.ts`);
     }
   });
 
-  it('leave only tagged tests to test:release, which CI does not run', () => {
-    const jobs = specJobs('long', selection, { isTagged: true });
-    expect(specs.filter((spec) => jobs.some((job) => runs(job, spec, 'a test')))).to.deep.equal([]);
+  it('run the specs of the guarantees in CI, except the rolling restart', () => {
+    const guarantees = readFileSync(join(repository, 'docs/guarantees.md'), 'utf8');
+    expect(guarantees.match(/[\w-]+\.release\.spec\.ts/g)).to.deep.equal(['rolling-restart.release.spec.ts']);
   });
 
-  it("run each of the shop's system tests in both layouts of databases", () => {
-    const jobsWith = (options: object) => levels.flatMap((level) => specJobs(level, selection, options));
-    const usual = [...jobsWith({}), ...jobsWith({ isTagged: true })];
-    const other = jobsWith({ hasOtherLayout: true });
-    const systemSpecs = specs.filter((spec) =>
+  it("run each of the shop's system tests of CI in both layouts of databases", () => {
+    const jobs = jobsOf('e2e', 'long', 'layouts');
+    const systemSpecs = filesOf('e2e', 'long').filter((spec) =>
       /standalone.test.(?:services|status)|portal.test.(?:browser|back-office)/.test(spec),
     );
     expect(systemSpecs).not.to.deep.equal([]);
     for (const spec of systemSpecs) {
-      const layouts = [...usual, ...other].filter((job) => runs(job, spec, 'a test')).map(({ layout }) => layout);
+      const layouts = jobs.filter(({ files }) => files.includes(spec)).map(({ layout }) => layout);
       expect(layouts, spec).to.have.members(['separate', 'shared']);
     }
   });
 
+  it('know the needs only of folders that have specs', () => {
+    expect(jobsOf(...levels).map(({ folder }) => folder)).to.include.members(Object.keys(needsOfFolders));
+  });
+
+  it('know each job that opens a browser, so that none runs beside containers', () => {
+    const others = jobsOf('int', 'e2e', 'long', 'release').filter(({ usesBrowser }) => !usesBrowser);
+    const unknown = others.flatMap(({ files }) => files).filter((file) => readFileSync(file, 'utf8').includes('playwright'));
+    expect(unknown).to.deep.equal([]);
+  });
+
   it('repeat the specs with shortened property tests', () => {
-    const [job] = propertyJobs(selection);
-    expect(job?.files.join()).to.contain('standalone/test/lifecycle.unit.spec.ts');
+    expect(filesOf('properties').join()).to.contain('standalone/test/lifecycle.unit.spec.ts');
   });
 });

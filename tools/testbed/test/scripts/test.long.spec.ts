@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { expect } from 'chai';
 import { outputOf } from '../../src/commands.js';
 import {
@@ -20,6 +20,7 @@ const unitSpec = join(repository, 'packages/service-kit/test/service/module.unit
 const databaseSpec = join(repository, 'packages/voucher-core/test/adapters/postgres/repositories.int.spec.ts');
 const brokerSpec = join(repository, 'packages/operations/test/commands.long.spec.ts');
 const longSpec = 'cron/planned-times.long.spec.ts';
+const longSpecPath = join(repository, 'packages/eventing/test/features', longSpec);
 
 const run = async (script: string, args: readonly string[], env: Environment = {}) => {
   const { exited, stdout, stderr } = startProgram(join(repository, script), env, args);
@@ -36,6 +37,8 @@ describe('npm test', () => {
   for (const [behaviour, args, expectedCode, text] of [
     ['runs all tests of the named specs, also of a long one', [unitSpec, longSpec], 0, '\n3 passed'],
     ['runs a named quick spec with the step long too', ['long', unitSpec, longSpec], 0, '\n3 passed'],
+    ['runs the long specs of a named folder', [dirname(longSpecPath), '--grep', 'each time of day once'], 0, '\n1 passed'],
+    ['runs only the named steps of a folder', [dirname(longSpecPath), 'unit', '--grep', 'each time of day once'], 1, 'no test'],
     ['runs one test of a package', ['unit', '--package', 'service-kit', '--grep', 'missing binding'], 0, '\n1 passed'],
     ['fails when no title matches', [unitSpec, '--grep', 'start('], 1, 'no test matches'],
     ['fails for an unknown spec', ['nothing.spec.ts'], 1, 'neither a step nor a spec'],
