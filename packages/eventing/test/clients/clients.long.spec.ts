@@ -4,6 +4,6 @@ import { survivesKills } from './kills.js';
 const module = new URL('../support/client-services.js', import.meta.url).href;
 
 describe('database clients', () => {
-  // The quick spec covers onPg.
+  // transactions.long.spec.ts covers onPg.
   for (const name of Object.keys(services).filter((client) => client !== 'onPg')) survivesKills(name, { module, name });
 });
