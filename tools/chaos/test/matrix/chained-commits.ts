@@ -9,7 +9,7 @@ import { through } from '../../src/system.js';
 import { withDatabase } from '../support/postgres.js';
 import { answer, type Breakpoint, Breakpoints, commit, inSequence, statement } from './breakpoints.js';
 import { watchDatabase } from './frames.js';
-import type { MatrixServers } from './stores.js';
+import type { MatrixPart, MatrixServers } from './stores.js';
 
 const program = fileURLToPath(new URL('../support/backlog-program.js', import.meta.url));
 const nextRecord = 'add_event_to_inbox';
@@ -27,17 +27,9 @@ const moments: Readonly<Record<string, () => Breakpoint>> = {
 };
 
 /** The part of the crash matrix that needs a backlog, because only then does a COMMIT carry the next event's inbox record. */
-export const describeChainedCommits = (startServers: (test: Mocha.Context) => Promise<MatrixServers>): void => {
+export const chainedCommits = (): MatrixPart => {
   const breakpoints = new Breakpoints();
   let system: Awaited<ReturnType<typeof startSystem>>;
-  let stop = (): Promise<void> => Promise.resolve();
-
-  before(async function () {
-    system = await startSystem(await startServers(this), breakpoints);
-    ({ stop } = system);
-  });
-  afterEach(() => breakpoints.clear());
-  after(() => stop());
 
   const faults: Readonly<Record<string, () => unknown>> = {
     'process killed': () => system.restart(),
@@ -46,15 +38,27 @@ export const describeChainedCommits = (startServers: (test: Mocha.Context) => Pr
     'database connection half-closed': () => system.database.cutClients(),
   };
 
-  for (const [moment, breakpoint] of Object.entries(moments))
-    for (const [fault, inject] of Object.entries(faults))
-      it(`${fault} ${moment}`, async () => {
-        const injected = breakpoints.wait([breakpoint()], async () => void (await inject()));
-        await system.publish(20);
-        await injected;
-        await until(system.readEffects, (effects) => new Set(effects).size === system.published.length);
-        expect(await system.readEffects()).to.have.members(system.published);
-      });
+  const survive = async (breakpoint: Breakpoint, inject: () => unknown): Promise<void> => {
+    const injected = breakpoints.wait([breakpoint], async () => void (await inject()));
+    await system.publish(20);
+    // Without a deadline, a breakpoint that is never reached would also fail the cases beside this one.
+    await until(() => injected.then(() => true), { goal: 'the breakpoint is reached' });
+    await until(system.readEffects, (effects) => new Set(effects).size === system.published.length);
+    expect(await system.readEffects()).to.have.members(system.published);
+  };
+
+  return {
+    start: async (servers) => {
+      system = await startSystem(servers, breakpoints);
+      return system;
+    },
+    cases: Object.entries(moments).flatMap(([moment, breakpoint]) =>
+      Object.entries(faults).map(([fault, inject]) => ({
+        title: `of chained commits ${fault} ${moment}`,
+        run: () => survive(breakpoint(), inject).finally(() => breakpoints.clear()),
+      })),
+    ),
+  };
 };
 
 const startSystem = async (servers: MatrixServers, breakpoints: Breakpoints) => {

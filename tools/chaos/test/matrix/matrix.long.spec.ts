@@ -1,42 +1,22 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type PrivateRabbitmq, skipWithoutRabbitmq, startRabbitmq, until } from '@ordermill/testbed';
+import { type PrivateRabbitmq, skipWithoutRabbitmq, startRabbitmq, stopTestPostgres, until } from '@ordermill/testbed';
 import { expect } from 'chai';
-import { type QuickPostgres, startQuickPostgres } from '../support/postgres.js';
+import { startQuickPostgres } from '../support/postgres.js';
+import { type Case, itSideBySide } from '../support/side-by-side.js';
 import type { Moment } from './breakpoints.js';
 import { type Cell, cells, nameOf } from './cells.js';
-import { describeChainedCommits } from './chained-commits.js';
-import { type MatrixServers, type Store, stores } from './stores.js';
+import { chainedCommits } from './chained-commits.js';
+import { type MatrixPart, type Store, stores } from './stores.js';
 import { type MatrixSystem, startMatrixSystem } from './system.js';
 
 const amount = 207;
 const breakpointTimeoutMs = 120_000;
 
-let database: QuickPostgres | undefined;
-let broker: PrivateRabbitmq | undefined;
-
-const startServers = async (test: Mocha.Context): Promise<MatrixServers> => {
-  skipWithoutRabbitmq(test);
-  database ??= await startQuickPostgres();
-  broker ??= await startRabbitmq();
-  // The stores use the same names for databases, but not for queues.
-  await database.empty();
-  return { database, broker };
-};
-
-const matrixOf = (store: Store): void => {
+const matrixOf = (store: Store): MatrixPart => {
   let system: MatrixSystem;
-  let stop = (): Promise<void> => Promise.resolve();
   const accepted: string[] = [];
   /** Orders of failed cells. Later cells ignore them. */
   const failed: string[] = [];
-
-  before(async function () {
-    system = await startMatrixSystem(store, await startServers(this));
-    ({ stop } = system);
-  });
-  beforeEach(() => system.standalone.start());
-  afterEach(() => system.breakpoints.clear());
-  after(() => stop());
 
   const inject = async (fault: Cell['fault'], moment: Moment): Promise<void> => {
     const { standalone, proxies } = system;
@@ -68,35 +48,33 @@ const matrixOf = (store: Store): void => {
     return id;
   };
 
-  for (const cell of cells) {
+  const survive = async (cell: Cell): Promise<void> => {
     const { step, fault, breakpoints, committed } = cell;
-    it(nameOf(cell), async () => {
-      const { standalone, failingAmount, failAgain, ordersWith } = system;
-      const order = { amount: step.retried ? failingAmount : amount, description: `test ${nameOf(cell)}` };
-      if (step.retried) await failAgain();
-      const injected = system.breakpoints.wait(breakpoints(store), (moment) => inject(fault, moment));
-      const placing = standalone.place(order);
-      const isInjected = await Promise.race([injected.then(() => true), sleep(breakpointTimeoutMs, false, { ref: false })]);
-      if (isInjected && fault === 'kill') await standalone.start();
-      const placed = await placing;
-      const found = await ordersWith(order.description);
-      if (!isInjected) {
-        accepted.push(...found);
-        expect.fail('The breakpoint was not reached. Check that the words in stores.ts still match the statements.');
-      }
-      expect(found).to.have.length(placed !== undefined || committed ? 1 : 0);
-      accepted.push(found[0] ?? (await standalone.place(order)) ?? 'refused after the fault');
-      await expectNothingLost();
-    });
-  }
+    const { standalone, failingAmount, failAgain, ordersWith } = system;
+    const order = { amount: step.retried ? failingAmount : amount, description: `test ${nameOf(cell)}` };
+    if (step.retried) await failAgain();
+    const injected = system.breakpoints.wait(breakpoints(store), (moment) => inject(fault, moment));
+    const placing = standalone.place(order);
+    const isInjected = await Promise.race([injected.then(() => true), sleep(breakpointTimeoutMs, false, { ref: false })]);
+    if (isInjected && fault === 'kill') await standalone.start();
+    const placed = await placing;
+    const found = await ordersWith(order.description);
+    if (!isInjected) {
+      accepted.push(...found);
+      expect.fail('The breakpoint was not reached. Check that the words in stores.ts still match the statements.');
+    }
+    expect(found).to.have.length(placed !== undefined || committed ? 1 : 0);
+    accepted.push(found[0] ?? (await standalone.place(order)) ?? 'refused after the fault');
+    await expectNothingLost();
+  };
 
-  it('leaves no work that is done later or when the process ends', async () => {
+  const leaveNoWork = async (): Promise<void> => {
     await completeOrder();
     expect(await system.standalone.end('SIGTERM')).to.equal(0);
     await expectNothingLost();
-  });
+  };
 
-  it('would find missing and unexpected effects', async () => {
+  const findDamage = async (): Promise<void> => {
     const id = await completeOrder();
     await system.standalone.end('SIGTERM');
     for (const [service, sql] of Object.entries(store.damage.statements)) await system.change(service, sql, [id]);
@@ -107,12 +85,47 @@ const matrixOf = (store: Store): void => {
     expect([...distinct.values()].map(({ kind, about }) => `${kind} ${about}`)).to.have.members(
       store.damage.findings.map((kind) => `${kind} ${id}`),
     );
+  };
+
+  const defineCase = (title: string, test: () => Promise<void>): Case => ({
+    title: `of ${store.name} ${title}`,
+    run: async () => {
+      await system.standalone.start();
+      await test().finally(() => system.breakpoints.clear());
+    },
   });
+  return {
+    start: async (servers) => {
+      system = await startMatrixSystem(store, servers);
+      return system;
+    },
+    cases: [
+      ...cells.map((cell) => defineCase(nameOf(cell), () => survive(cell))),
+      defineCase('leaves no work that is done later or when the process ends', leaveNoWork),
+      defineCase('would find missing and unexpected effects', findDamage),
+    ],
+  };
 };
 
-describe('The crash matrix', () => {
-  after(() => Promise.all([database?.stop(), broker?.kill()]));
+after(stopTestPostgres);
 
-  for (const store of stores) describe(`of ${store.name}`, () => matrixOf(store));
-  describe('of chained commits', () => describeChainedCommits(startServers));
+describe('The crash matrix', () => {
+  const parts = [...stores.map(matrixOf), chainedCommits()];
+  const systems: { readonly stop: () => Promise<void> }[] = [];
+  let broker: PrivateRabbitmq | undefined;
+
+  before(async function () {
+    skipWithoutRabbitmq(this);
+    broker = await startRabbitmq();
+    // The parts use the same names for databases, but not for queues.
+    for (const { start } of parts) systems.push(await start({ database: await startQuickPostgres(), broker }));
+  });
+  after(async () => {
+    await Promise.all(systems.map(({ stop }) => stop()));
+    await broker?.kill();
+  });
+
+  // Each part runs one case at a time, beside one case of every other part.
+  const rounds = Math.max(...parts.map(({ cases }) => cases.length));
+  for (let round = 0; round < rounds; round += 1) itSideBySide(parts.flatMap(({ cases }) => cases[round] ?? []));
 });

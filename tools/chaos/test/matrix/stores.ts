@@ -8,9 +8,16 @@ import { checkDeadLetters, checkQueues, readDeadLetters } from '../../src/dead-l
 import { deliveredWithVoucher } from '../../src/histories.js';
 import { Recorder } from '../../src/recorder.js';
 import { readArchive, readServices, unpublishedEvents, withServiceDatabase } from '../../src/stored-state.js';
+import type { Case } from '../support/side-by-side.js';
 import { answer, type Breakpoint, commit, statement } from './breakpoints.js';
 
 export type MatrixServers = Readonly<Record<'database' | 'broker', { readonly url: string; readonly port: number }>>;
+
+/** Cases that run one after another on the same system. */
+export interface MatrixPart {
+  readonly start: (servers: MatrixServers) => Promise<{ readonly stop: () => Promise<void> }>;
+  readonly cases: readonly Case[];
+}
 
 /** A way to store events and effects, and a program that takes orders with it. */
 export interface Store {

@@ -1,13 +1,13 @@
 import { serviceNames } from '@ordermill/contracts';
 import { defaultRetryPolicy, namesOf } from '@ordermill/eventing/event-sourcing';
 import { withChannel } from '@ordermill/eventing/testing';
-import { type PrivateRabbitmq, skipWithoutRabbitmq, startRabbitmq, stopPrograms } from '@ordermill/testbed';
+import { type PrivateRabbitmq, skipWithoutRabbitmq, startRabbitmq, stopPrograms, stopTestPostgres } from '@ordermill/testbed';
 import { type QuickPostgres, startQuickPostgres } from '../support/postgres.js';
 
 let database: QuickPostgres | undefined;
 let broker: PrivateRabbitmq | undefined;
 
-after('stop the servers of the upgrade tests', () => Promise.all([database?.stop(), broker?.kill()]));
+after('stop the servers of the upgrade tests', () => Promise.all([stopTestPostgres(), broker?.kill()]));
 
 /** Gives a suite the servers that the specs of this folder share. They are empty before each test. */
 export const useServers = (): { readonly databaseUrl: string; readonly brokerUrl: string } => {

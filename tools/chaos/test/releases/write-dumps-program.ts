@@ -1,6 +1,6 @@
 // Writes the dumps that are missing, by running the packages in the record of each release.
 import { existsSync } from 'node:fs';
-import { stopPrograms } from '@ordermill/testbed';
+import { stopPrograms, stopTestPostgres } from '@ordermill/testbed';
 import { startQuickPostgres } from '../support/postgres.js';
 import { dumpPath, writeDump } from './dumps.js';
 import { halfDoneHandlers, invoices, jobs, waitingWork } from './library-scenarios.js';
@@ -18,5 +18,5 @@ try {
     }
 } finally {
   await stopPrograms();
-  await database.stop();
+  await stopTestPostgres();
 }

@@ -1,6 +1,4 @@
-import { rm } from 'node:fs/promises';
-import { join } from 'node:path';
-import { startPostgres, temporaryDirectory } from '@ordermill/testbed';
+import { startTestPostgres } from '@ordermill/testbed';
 import pg from 'pg';
 
 /** Runs `work` on a new connection to a database of a server. */
@@ -26,22 +24,20 @@ export const listDatabases = (serverUrl: string): Promise<readonly string[]> =>
     return rows.map(({ datname }) => datname);
   });
 
-/**
- * Starts a private PostgreSQL for tests that kill only its clients. It does not wait for the disk, and hashes its random password once
- * instead of 4,096 times, because the checks open thousands of connections.
- */
+/** The server of worker 0 is the one that Mocha's fixture starts. */
+let lastWorker = 0;
+
+/** Starts a private PostgreSQL that does not wait for the disk, for tests that kill only its clients. `stopTestPostgres` stops it. */
 export const startQuickPostgres = async () => {
-  const directory = await temporaryDirectory('ordermill-chaos-');
-  const { url, port, stop } = await startPostgres(join(directory, 'database'));
+  lastWorker += 1;
+  const url = await startTestPostgres(lastWorker);
   await withDatabase(url, 'postgres', async (client) => {
     await client.query('alter system set fsync = off');
     await client.query('select pg_reload_conf()');
-    await client.query(`select set_config(name, '1', false) from pg_settings where name = 'scram_iterations'`);
-    await client.query(`alter role current_user password ${client.escapeLiteral(new URL(url).password)}`);
   });
   return {
     url,
-    port,
+    port: Number(new URL(url).port),
     /** Deletes everything that a test has stored. */
     empty: () =>
       withDatabase(url, 'postgres', async (client) => {
@@ -49,10 +45,6 @@ export const startQuickPostgres = async () => {
           if (name !== 'postgres') await client.query(`drop database "${name}" with (force)`);
         await client.query('drop schema if exists eventing cascade; drop table if exists effects');
       }),
-    stop: async (): Promise<void> => {
-      await stop();
-      await rm(directory, { recursive: true });
-    },
   };
 };
 
