@@ -9,6 +9,9 @@ import { listDatabases, withDatabase } from '../support/postgres.js';
 /** The only release whose instances may run beside this version. Those of older releases stop before the update. */
 export const previousRelease = releasesWith('usage.txt').at(-1) ?? '';
 
+/** The releases before `previousRelease`, oldest first. */
+export const olderReleases = releasesWith(archiveName).filter((release) => release !== previousRelease);
+
 export const releasesSince = (first: string): readonly string[] => {
   const releases = releasesWith(archiveName);
   return releases.slice(releases.indexOf(first));

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { untilWaiting } from '@ordermill/eventing/testing';
 import { eventually, until } from '@ordermill/testbed';
 import { expect } from 'chai';
-import pg from 'pg';
+import type pg from 'pg';
 import { releasesSince, type Scenario } from './dumps.js';
 import {
   current,
@@ -11,8 +11,8 @@ import {
   startDepot,
   startJobQueue,
   startWorker,
-  stopServices,
   type Transport,
+  withPool,
   type Worker,
 } from './library-services.js';
 
@@ -28,16 +28,11 @@ const defineScenario = <Notes>(
 ): Scenario<Notes> => ({
   name,
   releases,
-  leave: async (release, { databaseUrl, brokerUrl }) => {
-    const pool = new pg.Pool({ connectionString: databaseUrl, max: 20 });
-    try {
+  leave: (release, { databaseUrl, brokerUrl }) =>
+    withPool(databaseUrl, async (pool) => {
       await pool.query(createEffects);
-      return await leave(release, pool, brokerUrl);
-    } finally {
-      await stopServices();
-      await pool.end();
-    }
-  },
+      return leave(release, pool, brokerUrl);
+    }),
 });
 
 /** A handled event, a dead letter, a retry, an unpublished event and a timer. c1d40ef had no `createEventing`. */

@@ -4,14 +4,24 @@ import { pathToFileURL } from 'node:url';
 import type * as Library from '@ordermill/eventing';
 import type * as Pg from '@ordermill/eventing/pg';
 import { unpackRelease } from '@ordermill/testbed';
-import type pg from 'pg';
+import pg from 'pg';
 
 export const current = 'this version';
 
-const instances: { readonly stop: () => Promise<void> }[] = [];
+const instances = new Map<pg.Pool, { readonly stop: () => Promise<void> }[]>();
 
-/** Stops every service that this file has started. */
-export const stopServices = () => Promise.all(instances.splice(0).map((instance) => instance.stop()));
+/** Runs `work` with a new pool. Afterwards it stops every service that this file has started on the pool. */
+export const withPool = async <Result>(connectionString: string, work: (pool: pg.Pool) => Promise<Result>): Promise<Result> => {
+  const pool = new pg.Pool({ connectionString, max: 20 });
+  const started: { readonly stop: () => Promise<void> }[] = [];
+  instances.set(pool, started);
+  try {
+    return await work(pool);
+  } finally {
+    await Promise.all(started.map((instance) => instance.stop()));
+    await pool.end();
+  }
+};
 
 const load = (version: string, entry: string): Promise<unknown> =>
   import(
@@ -46,7 +56,7 @@ export const startBilling = async (
     if (hasBugs && subject === 'parked') throw new PermanentError('parked');
     if (hasBugs && subject === 'retried') throw new Error('retried');
   });
-  instances.push(eventing);
+  instances.get(pool)?.push(eventing);
   await eventing.start();
   return {
     eventing,
@@ -79,7 +89,7 @@ export const startDepot = async (version: string, pool: pg.Pool, broker: string 
   const labels = eventing.consumer('labels', { transaction: false, retry });
   for (const name of ['first handler', 'second handler'])
     labels.on('parcel.packed', (_, { transaction }) => transaction((tx) => write(tx, name)));
-  instances.push(eventing);
+  instances.get(pool)?.push(eventing);
   await eventing.start();
   return { database, eventing, failed };
 };
@@ -153,7 +163,7 @@ export const startWorker = async (version: string, pool: pg.Pool, { broker, name
     await publish('trip.requested', `${prefix} deadline`),
   ];
 
-  instances.push(eventing);
+  instances.get(pool)?.push(eventing);
   await eventing.start();
   return { eventing, errors, publish, schedule, cancel, addWork };
 };
@@ -181,7 +191,7 @@ export const startJobQueue = async (version: string, pool: pg.Pool, transport: T
       return { version };
     });
   eventing.consumer('digests').on('digest.due', ({ time }, tx) => record(tx, `run ${time}`));
-  instances.push(eventing);
+  instances.get(pool)?.push(eventing);
   await eventing.start();
 
   const digest = { key: 'digest', consumer: 'digests', type: 'digest.due', subject: 'acme', data: {} };

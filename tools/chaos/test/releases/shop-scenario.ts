@@ -4,6 +4,7 @@ import { createSharedDatabase, withServiceDatabase } from '../../src/stored-stat
 import { releasesSince, type ServerUrls } from './dumps.js';
 import { type Shop, startShop, untilStatus } from './shop.js';
 
+export const card = { creditCardDetails: { number: '4242424242424242', cvt: '123', expiry: '12/2099' } };
 export const mugs = [{ name: 'mug', price: 69, quantity: 3 }];
 
 // Payments of 208 fail and are retried. Payments of 209 fail with an error that is not retried.
@@ -60,10 +61,15 @@ export const unfinishedSharedOrders = {
 };
 
 /** A further dump of one database, which a commit before 0.8.0 wrote. No record can write it again. */
-export const earlySharedOrders = { ...unfinishedSharedOrders, name: 'early-shared-shop', releases: ['0.8.0'] };
+export const earlySharedOrders = {
+  ...unfinishedSharedOrders,
+  name: 'early-shared-shop',
+  releases: ['0.8.0'],
+  leave: () => Promise.reject(new Error('The dump early-shared-shop of 0.8.0 is missing. Restore it from Git.')),
+};
 
-export const query = ({ databaseUrl }: ServerUrls, service: string, sql: string) =>
-  withServiceDatabase(databaseUrl, service, async (client) => (await client.query<object>(sql)).rows);
+export const query = <Row extends object>({ databaseUrl }: ServerUrls, service: string, sql: string): Promise<readonly Row[]> =>
+  withServiceDatabase(databaseUrl, service, async (client) => (await client.query<Row>(sql)).rows);
 
 export const untilFound = (servers: ServerUrls, service: string, sql: string) =>
   until(

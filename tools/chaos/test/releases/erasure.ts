@@ -1,0 +1,98 @@
+import { randomUUID } from 'node:crypto';
+import { serviceNames } from '@ordermill/contracts';
+import { eventually, repository, unpackRelease } from '@ordermill/testbed';
+import { expect } from 'chai';
+import { releasesSince, type ServerUrls } from './dumps.js';
+import { query } from './shop-scenario.js';
+import { type Shop, startShop, untilStatus } from './shop.js';
+import type { Update } from './support.js';
+
+const card = { creditCardDetails: { number: '5555555555554444', cvt: '123', expiry: '12/2099' } };
+export const address = { name: 'Zoelie', line1: '1 Zoelie Road', city: 'Zoelie', country: 'DE' };
+const order = { items: [{ name: 'Mug for Zoelie', price: 69, quantity: 3 }], description: 'test "Zoelie"' };
+export const details = {
+  customer: { id: 'zoelie', email: 'zoelie@example.org', name: 'Zoelie' },
+  shippingAddress: address,
+  reference: 'Zoelie 1',
+  metadata: { gift: 'Zoelie' },
+};
+const personalData = /zoelie|4444\\?"/i;
+
+/** The test that this version erases a customer whom a release has stored. */
+export const erasureAfter = (release: string): Update => ({
+  title: `leaves nothing of a customer that ${release} has stored`,
+  run: async (servers) => {
+    const env = { DATABASE_URL: servers.databaseUrl, DELIVERY_DELAY_MS: '3600000' };
+    const old = await startShop(unpackRelease(release), { ...env, AUTH_STATIC_TOKENS: 'token=zoelie:admin' });
+    const refused = await useShop(servers, old);
+    // Earlier releases lack some of the routes and fields.
+    if (releasesSince('0.7.0').includes(release)) expect(refused).to.deep.equal([]);
+    await old.end('SIGTERM');
+    const tables = (await findPersonalData(servers)).map((row) => row.split(' ', 2).join(' '));
+    expect(tables).to.include.members(['order public.orders', 'payment eventing.event_log', 'event-store public.archive']);
+
+    const shop = await startShop(repository, env);
+    // The voucher service of c1d40ef did not subscribe to this event, and erasure waits until it is handled.
+    if (release === 'c1d40ef') await shop.call('/api/events/replays', { service: 'voucher', types: ['order.delivered'] });
+    await erase(servers, shop, 'zoelie');
+    expect(await findPersonalData(servers)).to.deep.equal([]);
+  },
+});
+
+/** The rows of all tables that have personal data, each after the name of its table. */
+export const findPersonalData = async (servers: ServerUrls): Promise<readonly string[]> => {
+  const found: string[] = [];
+  for (const service of serviceNames) {
+    const tables = await query<{ text: string }>(
+      servers,
+      service,
+      `select format('%I.%I', schemaname, tablename) as text from pg_tables where schemaname in ('public', 'eventing')`,
+    );
+    const selects = tables.map(({ text }) => `select '${service} ${text} ' || to_jsonb(row)::text as text from ${text} row`);
+    const rows = await query<{ text: string }>(servers, service, selects.join(' union all '));
+    found.push(...rows.map(({ text }) => text).filter((text) => personalData.test(text.replaceAll(/[\da-f-]{32,}/g, ''))));
+  }
+  return found;
+};
+
+/** Stores personal data in every way that this release has. Resolves with the requests that it refused. */
+const useShop = async (servers: ServerUrls, shop: Shop): Promise<readonly string[]> => {
+  const refused: string[] = [];
+  const post = async (path: string, body: object) => {
+    const answer = await shop.call(path, body, randomUUID());
+    if (answer.status >= 300) refused.push(`${path} ${JSON.stringify(answer.body)}`);
+    return answer;
+  };
+  const manual = { ...order, paymentMode: 'manual' };
+  const detailed = await post('/api/orders', { ...manual, ...details });
+  const { id } = (detailed.status === 201 ? detailed : await post('/api/orders', manual)).body;
+  await untilStatus(shop, `/api/payments/${id}`, 'pending');
+  await post(`/api/orders/${id}/address`, { ...address, company: 'Zoelie Ltd', phone: 'Zoelie 2' });
+  await post(`/api/orders/${id}/notes`, { text: 'Zoelie called.' });
+  await post(`/api/payments/pay/${id}`, card);
+  await untilStatus(shop, `/api/orders/${id}`, 'sent');
+  await post(`/api/orders/${id}/send`, { carrier: 'Zoelie Post', trackingNumber: 'Zoelie 3' });
+  await query(servers, 'order', `update eventing.timers set due = due - interval '1 hour'`);
+  await untilStatus(shop, `/api/orders/${id}`, 'delivered');
+  await post(`/api/orders/${id}/returns`, { lines: [{ line: 0, quantity: 1 }], reason: 'Zoelie has two.' });
+  await post(`/api/orders/${id}/returns/1/receive`, { note: 'From Zoelie.' });
+  await post(`/api/payments/${id}/refunds`, { amount: 1, note: 'For Zoelie.' });
+  await untilStatus(
+    shop,
+    `/api/orders/${(await post('/api/orders', { ...order, description: 'xxx Zoelie' })).body.id}`,
+    'cancelled',
+  );
+  return refused;
+};
+
+export const erase = (servers: ServerUrls, shop: Shop, userId: string) =>
+  eventually(async () => {
+    for (const service of ['order', 'payment', 'voucher']) {
+      await query(servers, service, `update eventing.inbox set handled_at = handled_at - interval '3 minutes'`);
+      await query(servers, service, `update eventing.event_log set appended_at = appended_at - interval '3 minutes'`);
+    }
+    await query(servers, 'event-store', `update archive set archived_at = archived_at - interval '3 minutes'`);
+    const headers = { Authorization: 'Bearer token' };
+    const response = await fetch(`${shop.url}/api/ops/users/${userId}`, { method: 'DELETE', headers });
+    expect(response.status, await response.text()).to.equal(200);
+  });
