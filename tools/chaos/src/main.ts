@@ -1,9 +1,6 @@
 import { writeFileSync } from 'node:fs';
-import { libraryReportOf } from './library/report.js';
-import { runLibraryChaos } from './library/run.js';
 import { readOptions, usage } from './options.js';
 import { isFlawless, progressOn, reportOf } from './report.js';
-import { runChaos } from './run.js';
 
 /** Returns the exit code. */
 const main = async (signal: AbortSignal): Promise<number> => {
@@ -26,10 +23,14 @@ const main = async (signal: AbortSignal): Promise<number> => {
   };
   const run = { ...plan, progress: progressOn(process.stdout), signal };
   try {
+    // Each kind of run takes seconds to load, so only the chosen one is imported.
     if (library) {
+      const { libraryReportOf } = await import('./library/report.js');
+      const { runLibraryChaos } = await import('./library/run.js');
       const outcome = await runLibraryChaos({ ...run, broker, release });
       return finish(libraryReportOf(outcome, command), outcome, outcome.violations.length === 0);
     }
+    const { runChaos } = await import('./run.js');
     const outcome = await runChaos(run);
     return finish(reportOf(outcome, command), outcome, isFlawless(outcome));
   } catch (error) {
