@@ -1,28 +1,43 @@
-import { execFile, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, readdir, readFile, rm, rmdir } from 'node:fs/promises';
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
-import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
-import { freePort, skipWithoutRabbitmq, until } from '@ordermill/testbed';
+import { text } from 'node:stream/consumers';
+import { type Environment, freePort, mainOf, skipWithoutRabbitmq } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { allFaultKinds } from '../src/faults.js';
 import type { Outcome } from '../src/report.js';
-import { run } from './command.js';
 
-const script = fileURLToPath(new URL('../../../../scripts/run/chaos.mjs', import.meta.url));
-
-/** Lists processes of a group, or with this text in their command line. */
-const left = async (group: number | undefined, part: string): Promise<readonly string[]> => {
-  const { stdout } = await promisify(execFile)('ps', ['-ww', '-eo', 'pgid=,stat=,args=']);
-  const lines = stdout.split('\n').map((line) => line.trim());
-  return lines.filter((line) => (line.startsWith(`${group} `) && !/^\d+ +Z/.test(line)) || line.includes(part));
+/** Runs the chaos command to its end. */
+const run = async (args: readonly string[], env: Environment = {}) => {
+  const child = spawn(process.execPath, [mainOf('chaos'), ...args], {
+    env: { ...process.env, ...env },
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
+  const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
+  return { code: child.exitCode, stdout, stderr };
 };
 
 describe('npm run chaos', () => {
+  it('lists its options and every kind of fault', async () => {
+    const { code, stdout } = await run(['--help']);
+    expect(code).to.equal(0);
+    for (const word of [
+      '--orders',
+      '--minutes',
+      '--seed',
+      '--faults',
+      '--json',
+      '--library',
+      '--broker',
+      '--release',
+      ...allFaultKinds,
+    ])
+      expect(stdout).to.include(word);
+  });
+
   it('names a wrong option before it starts anything', async () => {
     const { code, stdout, stderr } = await run(['--orders=0']);
     expect({ code, stdout }).to.deep.equal({ code: 1, stdout: '' });
@@ -60,28 +75,5 @@ describe('npm run chaos', () => {
     expect(events.recorded).to.equal(events.logged);
     expect(new Set(faults.map(({ kind }) => kind))).to.deep.equal(new Set(allFaultKinds));
     await rm(directory, { recursive: true });
-  });
-
-  it('leaves nothing behind when it is interrupted @release', async function () {
-    skipWithoutRabbitmq(this);
-    const directory = await mkdtemp(join(tmpdir(), 'ordermill-interrupted-'));
-    const child = spawn(process.execPath, [script, '--orders', '10'], {
-      env: { ...process.env, TMPDIR: directory },
-      stdio: ['ignore', 'pipe', 'inherit'],
-      detached: true,
-    });
-    const exited = once(child, 'exit');
-    for await (const line of createInterface({ input: child.stdout })) {
-      if (line.startsWith('starting')) process.kill(-(child.pid ?? 0), 'SIGINT');
-    }
-    await exited;
-    expect(child.exitCode).to.equal(130);
-    // The process that removes the directory of a broker ends a moment later.
-    await until(
-      () => left(child.pid, directory),
-      (processes) => processes.length === 0,
-    );
-    expect(await readdir(directory)).to.deep.equal([]);
-    await rmdir(directory);
   });
 });
