@@ -1,12 +1,8 @@
-import { PassThrough } from 'node:stream';
-import { text } from 'node:stream/consumers';
-import { pathToFileURL } from 'node:url';
 import type { TcpProxy } from '@ordermill/eventing/testing';
 import {
   freePorts,
   isSharedLayout,
   layoutSettings,
-  mainOf,
   planProcesses,
   type PrivateRabbitmq,
   ServiceProcess,
@@ -14,20 +10,10 @@ import {
 } from '@ordermill/testbed';
 import pg from 'pg';
 import { atEnd } from '../support/clean-up.js';
+import { runCommand } from '../support/command-line.js';
 import { startProxy, tokens } from '../support/system.js';
 
-interface CommandLine {
-  readonly run: (args: readonly string[], terminal: object) => Promise<number>;
-}
-
-/** Runs the command line in this process, because the tests call it hundreds of times. */
-export const ordermill = async (url: string, ...args: readonly string[]): Promise<{ code: number; output: string }> => {
-  const { run } = (await import(new URL('program.js', pathToFileURL(mainOf('cli'))).href)) as CommandLine;
-  const output = new PassThrough();
-  const env = { ORDERMILL_URL: url, ORDERMILL_TOKEN: tokens.admin };
-  const code = await run(args, { env, stdout: output, stderr: output, interrupted: new AbortController().signal });
-  return { code, output: await text(output.end()) };
-};
+export const ordermill = (url: string, ...args: readonly string[]) => runCommand(url, tokens.admin, args);
 
 export const runSql = async (serverUrl: string, database: string, ...statements: readonly string[]): Promise<void> => {
   const connectionString = new URL(`/${database}`, serverUrl).href;

@@ -21,6 +21,7 @@ import { connect } from 'amqplib';
 import pg from 'pg';
 import { atEnd, postponeCleanUp } from './clean-up.js';
 import { clientOf } from './client.js';
+import { runCommand } from './command-line.js';
 
 export const tokens = {
   user: 'thisisajwttoken',
@@ -186,11 +187,7 @@ const startOwnSystem = async ({ replicas = 1, prepare }: TestSystemOptions = {})
       await system.ready();
     },
     /** Runs the command line as an admin. */
-    ordermill: async (...args: readonly string[]) => {
-      const access = { ORDERMILL_URL: gateway.url, ORDERMILL_TOKEN: tokens.admin };
-      const { exited, stdout, stderr } = startProgram(mainOf('cli'), access, args);
-      return { code: await exited, stdout: stdout(), stderr: stderr() };
-    },
+    ordermill: (...args: readonly string[]) => runCommand(gateway.url, tokens.admin, args),
     /** What all processes have written. */
     output: (): string => system.processes.map(({ output }) => output).join(''),
   };
