@@ -3,12 +3,16 @@ import { join } from 'node:path';
 import { type Environment, freePort, mainOf, ShellCommand, startProgram, temporaryDirectory } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';
+// Commands load this module late, and Mocha would then report the globals of TypeORM as leaks.
+import '../src/shop-databases.js';
+import { useFakeApi } from './support/api.js';
 
 describe('The commands beside a production shop without DATABASE_URL', () => {
   let cwd: string;
   let shop: ShellCommand;
   let settings: Environment = {};
   let serverUrl: string;
+  const inProcess = useFakeApi();
 
   const run = async (words: string, env: Environment = {}) => {
     const started = startProgram(mainOf('cli'), { ...settings, DATA_DIR: join(cwd, '.data'), ...env }, words.split(' '));
@@ -107,8 +111,9 @@ describe('The commands beside a production shop without DATABASE_URL', () => {
     ['backup copy', 'DATABASE_URL'],
   ] as const)
     it(`refuse "${words}"`, async () => {
-      const { code, output } = await run(words);
+      const env = { ...settings, DATA_DIR: join(cwd, '.data') };
+      const { code, stdout, stderr } = await inProcess.ordermill(words.split(' '), { env });
       expect(code).to.equal(1);
-      expect(output).to.contain(reason);
+      expect(stdout + stderr).to.contain(reason);
     });
 });
