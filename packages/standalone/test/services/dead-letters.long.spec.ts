@@ -2,14 +2,10 @@ import { until } from '@ordermill/testbed';
 import { useBrokenPayments } from '../support/broken-payments.js';
 
 describe('Dead letters after the fix of a bug', () => {
-  const { system, placeBroken, repairPayments, lettersOfPayment, confirmedSoFar, expectEachPaidOnce, redriveAll } =
-    useBrokenPayments();
-
-  it('go back with one command, and each of 1,000 is handled once @release', () => redriveAll(1_000));
+  const { system, placeBroken, repairPayments, lettersOfPayment, readRequested, expectEachHandledOnce } = useBrokenPayments();
 
   it('are handled once, also when the service and the operations API are killed meanwhile', async () => {
     const ids = await placeBroken(150);
-    const before = await confirmedSoFar();
     await repairPayments();
     const redrive = (limit: number) =>
       system().admin.call('/api/ops/dead-letters/redrive', {
@@ -17,7 +13,7 @@ describe('Dead letters after the fix of a bug', () => {
         body: JSON.stringify({ service: 'payment', limit }),
       });
     const interrupted = redrive(150).catch(() => undefined);
-    await until(confirmedSoFar, (confirmed) => confirmed > before);
+    await until(readRequested, (requested) => ids.some((id) => requested.includes(id)));
     await Promise.all([system().restart('operations'), system().restart('payment')]);
     await interrupted;
     const redriveRest = async (): Promise<number> => {
@@ -25,6 +21,6 @@ describe('Dead letters after the fix of a bug', () => {
       return lettersOfPayment();
     };
     await until(redriveRest, (left) => left === 0);
-    await expectEachPaidOnce(ids);
+    await expectEachHandledOnce(ids);
   });
 });

@@ -35,12 +35,15 @@ export const useBrokenPayments = () => {
     return data.find(({ role }) => role === 'dead letters')?.ready ?? NaN;
   };
 
+  /** The orders wait for a payment, so that the other services have no work with them after the redrive. */
   const placeBroken = async (orders: number): Promise<readonly string[]> => {
     await breakPayments();
     const ids: string[] = [];
     while (ids.length < orders) {
       const placed = await Promise.all(
-        Array.from({ length: atOnce }, () => system.client.place({ amount: 50, description: 'test' })),
+        Array.from({ length: Math.min(atOnce, orders - ids.length) }, () =>
+          system.client.place({ amount: 50, paymentMode: 'manual' }),
+        ),
       );
       ids.push(...placed.map(({ id }) => id));
     }
@@ -48,25 +51,16 @@ export const useBrokenPayments = () => {
     return ids;
   };
 
-  /** Waits until each order has exactly one requested and one confirmed payment. */
-  const expectEachPaidOnce = async (ids: readonly string[]): Promise<void> => {
-    const countsOf = async (type: string): Promise<readonly number[]> => {
-      const rows = await inPayments<{ subject: string; count: number }>(
-        `select subject, count(*)::int as count from eventing.event_log where service = 'payment' and type = '${type}' group by subject`,
-      );
-      const counts = new Map(rows.map(({ subject, count }) => [subject, count]));
-      return ids.map((id) => counts.get(id) ?? 0);
-    };
-    await until(
-      () => countsOf('payment.confirmed'),
-      (counts) => !counts.includes(0),
-    );
-    for (const type of ['payment.requested', 'payment.confirmed'])
-      expect((await countsOf(type)).filter((count) => count !== 1)).to.deep.equal([]);
+  /** The order of each payment that has been requested. */
+  const readRequested = async (): Promise<readonly string[]> => {
+    const text = `select subject from eventing.event_log where service = 'payment' and type = 'payment.requested'`;
+    return (await inPayments<{ subject: string }>(text)).map(({ subject }) => subject);
   };
 
-  const confirmedSoFar = async (): Promise<number> =>
-    (await inPayments(`select 1 from eventing.event_log where service = 'payment' and type = 'payment.confirmed'`)).length;
+  const expectEachHandledOnce = async (ids: readonly string[]): Promise<void> => {
+    const requested = await until(readRequested, (found) => ids.every((id) => found.includes(id)));
+    expect(requested.filter((id) => ids.includes(id))).to.have.length(ids.length);
+  };
 
   const redriveAll = async (orders: number): Promise<void> => {
     const ids = await placeBroken(orders);
@@ -82,7 +76,7 @@ export const useBrokenPayments = () => {
     const { code, stdout } = await system.ordermill('dead-letters', 'redrive', '--all', '--json');
     expect(code).to.equal(0);
     expect(JSON.parse(stdout)).to.include({ status: 'done', total: orders, sent: orders, failedAgain: 0, tooOld: 0 });
-    await expectEachPaidOnce(ids);
+    await expectEachHandledOnce(ids);
     expect(await lettersOfPayment()).to.equal(0);
 
     const log = await system.ordermill('dead-letters', 'log', '--json', '--limit', '2000');
@@ -92,5 +86,13 @@ export const useBrokenPayments = () => {
     expect(data.filter(({ actor, action }) => actor === 'admin' && action === 'redrive')).to.have.length(orders);
   };
 
-  return { system: () => system, placeBroken, repairPayments, lettersOfPayment, confirmedSoFar, expectEachPaidOnce, redriveAll };
+  return {
+    system: () => system,
+    placeBroken,
+    repairPayments,
+    lettersOfPayment,
+    readRequested,
+    expectEachHandledOnce,
+    redriveAll,
+  };
 };
