@@ -218,34 +218,39 @@ describe('The archive', () => {
   describe('with a long replay', () => {
     const count = 1_000;
 
-    /** Adds events of unknown orders. */
-    const fillArchive = () =>
-      withDatabase(system.databaseUrl, 'event-store', (client) =>
-        client.query(
+    /** Adds events of unknown orders, and returns the ids of these orders. */
+    const fillArchive = async (): Promise<readonly string[]> => {
+      const { rows } = await withDatabase(system.databaseUrl, 'event-store', (client) =>
+        client.query<{ subject: string }>(
           `insert into archive (id, source, type, subject, time, event)
            select id, '/order', 'order.cancelled', subject, now(), json_build_object('specversion', '1.0', 'id', id, 'source', '/order',
              'type', 'order.cancelled', 'subject', subject, 'time', '2026-01-01T00:00:00Z',
              'dataschema', 'https://ordermill.dev/schemas/order.cancelled/v2', 'correlationid', id, 'sequence', '0000000002', 'data',
              json_build_object('userId', 'demo', 'amount', '1.00', 'currency', 'EUR', 'discount', '0.00', 'reason', 'cancelled_by_user'))
-           from (select gen_random_uuid() as id, gen_random_uuid()::text as subject from generate_series(1, ${count})) as made`,
+           from (select gen_random_uuid() as id, gen_random_uuid()::text as subject from generate_series(1, ${count})) as made
+           returning subject`,
         ),
       );
+      return rows.map(({ subject }) => subject);
+    };
     const start = async () => (await post<ReplayResponse>('/replays', { service: 'voucher', types: ['order.cancelled'] })).body;
     const begun = (id: string) =>
       until(
         () => replayOf(id),
         ({ sent }) => sent > 0,
       );
-    const withheld = () =>
+    /** Counts only these orders, because the voucher service may still have events of an earlier replay in its queue. */
+    const countWithheld = (ids: readonly string[]) =>
       withDatabase(system.databaseUrl, 'voucher', async (client) => {
         const { rows } = await client.query<{ n: number }>(
-          `select count(*)::int as n from eventing.event_log where service = 'voucher' and type = 'voucher.withheld'`,
+          `select count(*)::int as n from eventing.event_log where service = 'voucher' and type = 'voucher.withheld' and subject = any ($1)`,
+          [ids],
         );
         return rows[0]?.n ?? 0;
       });
 
     it('continues after kill -9, keeps the queue short, and can be cancelled', async () => {
-      await fillArchive();
+      const ids = await fillArchive();
       await system.kill('voucher');
       const whole = await start();
       const { total } = whole;
@@ -260,11 +265,10 @@ describe('The archive', () => {
         .to.include({ status: 'running', total })
         .and.to.have.property('sent')
         .that.is.lessThan(total / 2);
-      const before = await withheld();
       await system.restart('voucher');
       expect(await ended(whole.id)).to.include({ sent: total, total, error: null });
-      await until(withheld, (n) => n >= before + count);
-      expect(await withheld()).to.equal(before + count);
+      await until(async () => (await countWithheld(ids)) >= count);
+      expect(await countWithheld(ids)).to.equal(count);
       expect(await replayOf(cancelled.id)).to.deep.equal(stopped.body);
       expect((await read(system.admin, `/replays/${randomUUID()}`, { method: 'DELETE' })).status).to.equal(404);
       const { body } = await read<{ data: readonly ReplayResponse[] }>(system.admin, '/replays?limit=2');
