@@ -196,18 +196,20 @@ describe('Access', () => {
       const before = await seenByOwner();
       const [strange] = requestsOf(operation, unknownIds);
       if (!strange) throw new Error(`${id} has no example`);
-      for (const token of scope.forAdmins ? [tokens.stranger] : [tokens.stranger, tokens.admin])
-        for (const home of homesOf(operation)) {
-          const client = clientOf(home, token);
-          const unknown = await problemOf(await client.call(strange.path, strange.options));
-          for (const order of [open, delivered])
-            for (const { path, options } of requestsOf(operation, { id: order.id, orderId: order.id, code: voucher.code })) {
-              const answer = await client.call(path, options);
-              const problem = await problemOf(answer);
-              expect(`${answer.status} ${problem.code}`, home + path).to.equal(`404 ${scope.code}`);
-              expect({ ...problem, detail: '' }).to.deep.equal({ ...unknown, detail: '' });
-            }
-        }
+      const expectNotFound = async (home: string, token: string): Promise<void> => {
+        const client = clientOf(home, token);
+        const unknown = await problemOf(await client.call(strange.path, strange.options));
+        for (const order of [open, delivered])
+          for (const { path, options } of requestsOf(operation, { id: order.id, orderId: order.id, code: voucher.code })) {
+            const answer = await client.call(path, options);
+            const problem = await problemOf(answer);
+            expect(`${answer.status} ${problem.code}`, home + path).to.equal(`404 ${scope.code}`);
+            expect({ ...problem, detail: '' }).to.deep.equal({ ...unknown, detail: '' });
+          }
+      };
+      const strangers = scope.forAdmins ? [tokens.stranger] : [tokens.stranger, tokens.admin];
+      // All at once, because a request to pay an unknown order waits for that order.
+      await Promise.all(homesOf(operation).flatMap((home) => strangers.map((token) => expectNotFound(home, token))));
       expect(await seenByOwner()).to.deep.equal(before);
     });
   }

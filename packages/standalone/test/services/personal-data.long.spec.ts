@@ -227,8 +227,8 @@ describe('Personal data', () => {
     // The rebuilds also repair these rows.
     await query('order', `update orders set status = 'cancelled', items = '[]' where id = '${delivered.id}'`);
     await query('voucher', `update vouchers set status = 'expired' where order_id = '${delivered.id}'`);
-    for (const name of ['order', 'payment', 'voucher'])
-      expect(await system.ordermill('projections', 'rebuild', name, '--follow')).to.include({ code: 0 });
+    const rebuilds = ['order', 'payment', 'voucher'].map((name) => system.ordermill('projections', 'rebuild', name, '--follow'));
+    for (const rebuild of await Promise.all(rebuilds)) expect(rebuild).to.include({ code: 0 });
     expect(await exported(String(pseudonym))).to.deep.equal(after);
 
     const repeated = await placeFirst();

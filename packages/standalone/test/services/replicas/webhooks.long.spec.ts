@@ -3,6 +3,7 @@ import { until } from '@ordermill/testbed';
 import { connect } from 'amqplib';
 import { expect } from 'chai';
 import { cleanUp } from '../../support/clean-up.js';
+import { withDatabase } from '../../support/histories.js';
 import { skipWithoutBroker } from '../../support/system.js';
 import { expectInOrder } from '../../webhooks/storefront.js';
 import { type Replicas, startReplicas } from './system.js';
@@ -45,6 +46,10 @@ describe('Webhooks of separate services', () => {
     for (const id of ids) await system.storefront.until(id, 'order.confirmed', 500);
     system.storefront.answer(() => 204);
     for (const each of system.webhooks) await each.restart();
+    // The second retry would be due only after ten seconds.
+    await withDatabase(system.databaseUrl, 'webhook', (database) =>
+      database.query(`update eventing.held_subjects set due = now() where consumer = 'webhook.deliveries' and claim is null`),
+    );
     for (const id of ids) await expectInOrder(system.storefront, id);
   });
 
