@@ -5,25 +5,19 @@ import { until } from '@ordermill/testbed';
 import { connect } from 'amqplib';
 import { expect } from 'chai';
 import { cleanUp } from '../../support/clean-up.js';
-import { skipWithoutBroker, startProxy, startSystem, type TestSystem } from '../../support/system.js';
+import { skipWithoutBroker } from '../../support/system.js';
 import { expectDelivered } from '../../support/histories.js';
+import { type ObservedSystem, startObservedSystem } from './system.js';
 
 describe('An outage', () => {
-  let system: TestSystem;
+  let system: ObservedSystem;
   let broker: TcpProxy;
   let database: TcpProxy;
 
   before(async function () {
     skipWithoutBroker(this);
-    system = await startSystem({
-      prepare: async (servers) => {
-        const amqp = await startProxy(servers.brokerUrl);
-        const postgres = await startProxy(servers.databaseUrl);
-        [broker, database] = [amqp.proxy, postgres.proxy];
-        const behind = { AMQP_URL: amqp.url };
-        return { order: behind, voucher: behind, payment: { ...behind, DATABASE_URL: postgres.url } };
-      },
-    });
+    system = await startObservedSystem();
+    ({ broker, database } = system);
   });
   after(cleanUp);
 

@@ -1,51 +1,9 @@
-import { once } from 'node:events';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { json } from 'node:stream/consumers';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
-import { atEnd, cleanUp } from '../../support/clean-up.js';
-import { skipWithoutBroker, startSystem, type TestSystem, tokens } from '../../support/system.js';
-
-interface Span {
-  readonly traceId: string;
-  readonly spanId: string;
-  readonly parentSpanId?: string;
-  readonly links?: readonly { readonly traceId: string }[];
-  readonly name: string;
-  readonly service: string;
-}
-
-/** The parts of an OTLP request that the test reads. */
-interface ExportRequest {
-  readonly resourceSpans: readonly {
-    readonly resource: {
-      readonly attributes: readonly { readonly key: string; readonly value: { readonly stringValue?: string } }[];
-    };
-    readonly scopeSpans: readonly { readonly spans: readonly Omit<Span, 'service'>[] }[];
-  }[];
-}
-
-/** Receives traces in OTLP over HTTP, as JSON. */
-const startCollector = async () => {
-  const spans: Span[] = [];
-  const server = createServer((request, response) => {
-    void json(request).then((body) => {
-      for (const { resource, scopeSpans } of (body as ExportRequest).resourceSpans) {
-        const service = resource.attributes.find(({ key }) => key === 'service.name')?.value.stringValue ?? '';
-        spans.push(...scopeSpans.flatMap((scope) => scope.spans.map((span) => ({ ...span, service }))));
-      }
-      response.setHeader('Content-Type', 'application/json').end('{}');
-    });
-  });
-  server.listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  atEnd(async () => {
-    server.closeAllConnections();
-    server.close();
-  });
-  return { spans, url: `http://127.0.0.1:${(server.address() as AddressInfo).port}` };
-};
+import { cleanUp } from '../../support/clean-up.js';
+import { withDatabase } from '../../support/histories.js';
+import { skipWithoutBroker, tokens } from '../../support/system.js';
+import { type ObservedSystem, type Span, startObservedSystem } from './system.js';
 
 /** One line for each span, below its parent and indented. */
 const treeOf = (spans: readonly Span[], parent = '', indent = ''): readonly string[] =>
@@ -75,28 +33,25 @@ gateway: POST
     voucher: process order.created`;
 
 describe('The trace of an order', () => {
-  let system: TestSystem;
+  let system: ObservedSystem;
   let spans: readonly Span[];
 
   before(async function () {
     skipWithoutBroker(this);
-    system = await startSystem({
-      prepare: async () => {
-        const collector = await startCollector();
-        spans = collector.spans;
-        const exporter = { OTEL_EXPORTER_OTLP_ENDPOINT: collector.url, OTEL_EXPORTER_OTLP_PROTOCOL: 'http/json' };
-        return { all: { ...exporter, OTEL_BSP_SCHEDULE_DELAY: '50' } };
-      },
-    });
+    system = await startObservedSystem();
+    ({ spans } = system);
   });
   after(cleanUp);
 
   it('has each request, publication, handler and timer below its cause', async () => {
-    await system.client.place({ amount: 207, description: 'test' });
-    const ofOrder = (): readonly Span[] => {
-      const traceId = spans.find(({ name }) => name === 'POST /api/orders')?.traceId;
-      return spans.filter((span) => span.traceId === traceId);
-    };
+    const { id } = await system.client.place({ amount: 207, description: 'test' });
+    const { rows } = await withDatabase(system.databaseUrl, 'order', (database) =>
+      database.query<{ traceparent: string }>(
+        `select metadata ->> 'traceparent' as traceparent from eventing.event_log where subject = $1 and type = 'order.created'`,
+        [id],
+      ),
+    );
+    const ofOrder = (): readonly Span[] => spans.filter(({ traceId }) => rows[0]?.traceparent.includes(traceId));
     const found = await until(ofOrder, ({ length }) => length >= expected.trim().split('\n').length);
     expect(treeOf(found)).to.deep.equal([expected.trim()]);
   });
