@@ -1,0 +1,3 @@
+import { describeAnyMessage } from './any-message.js';
+
+describeAnyMessage(5_000);
