@@ -1,48 +1,17 @@
-import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
+import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { DeadLetterSummaryResponse, OrderResponse, Page, PaymentCaseList, VoucherResponse } from '@ordermill/contracts';
-import {
-  freePorts,
-  mainOf,
-  ShellCommand,
-  skipWithoutRabbitmq,
-  startProgram,
-  startRabbitmq,
-  stopPrograms,
-  temporaryDirectory,
-  until,
-} from '@ordermill/testbed';
+import type { OrderResponse, Page, PaymentCaseList } from '@ordermill/contracts';
+import { freePorts, mainOf, ShellCommand, startProgram, stopPrograms, temporaryDirectory, until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { type Client, clientOf } from './support/client.js';
-
-const ready = /^ordermill ready on (http:\/\/localhost:\d+)\n/m;
-
-const read = async <Body>(client: Client, path: string): Promise<Body> => (await (await client.call(path)).json()) as Body;
+import { read, ready, redriveSample } from './support/demo.js';
 
 const findOrders = async (client: Client, filters = ''): Promise<readonly OrderResponse[]> =>
   (await read<Page<OrderResponse>>(client, `/api/orders?all=true&limit=100${filters}`)).data;
 
 const listCases = async (admin: Client): Promise<PaymentCaseList['data']> =>
   (await read<PaymentCaseList>(admin, '/api/payments/cases')).data;
-
-const listLetters = async (admin: Client): Promise<readonly DeadLetterSummaryResponse[]> =>
-  (await read<Page<DeadLetterSummaryResponse>>(admin, '/api/ops/dead-letters')).data;
-
-/** Redrives the demo's only dead letter, and expects that to issue a voucher which can be used. */
-const redriveSample = async (admin: Client): Promise<void> => {
-  const letters = await listLetters(admin);
-  expect(letters.map(({ service, type, reason }) => [service, type, reason])).to.deep.equal([
-    ['voucher', 'order.sent', 'exhausted'],
-  ]);
-  const { id, subject } = letters[0] ?? expect.fail('no dead letter');
-  const findVouchers = async () =>
-    (await read<Page<VoucherResponse>>(admin, '/api/vouchers?userId=demo')).data.filter(({ orderId }) => orderId === subject);
-  expect(await findVouchers()).to.deep.equal([]);
-  await admin.call(`/api/ops/dead-letters/${id}/redrive`, { method: 'POST', body: '{}' });
-  const vouchers = await until(findVouchers, (found) => found.length > 0);
-  expect(vouchers.map(({ status }) => status)).to.deep.equal(['issued']);
-};
 
 describe('The demo', () => {
   let dataDir: string;
@@ -59,17 +28,15 @@ describe('The demo', () => {
     startProgram(mainOf('standalone'), { DATA_DIR: dataDir, PORT: '0', ...env }, ['--demo']);
 
   it('is refused with the settings of a real shop, before it creates anything', async () => {
-    const settings = {
+    const real = startDemo({
       DATABASE_URL: 'postgres://127.0.0.1:1/postgres',
-      AMQP_URL: 'amqp://127.0.0.1:1/ordermill-demo,amqp://127.0.0.1:1/shop?/ordermill-demo',
       PAYMENT_GATEWAY: 'custom',
       NODE_ENV: ' Production',
-    };
-    const starts = Object.entries(settings).map(([name, value]) => ({ name, ...startDemo({ [name]: value }) }));
-    for (const { name, exited, stderr } of starts) {
-      expect(await exited).to.equal(1);
-      expect(stderr()).to.contain(`Unset ${name}`);
-    }
+    });
+    const onBroker = startDemo({ AMQP_URL: 'amqp://127.0.0.1:1/ordermill-demo,amqp://127.0.0.1:1/shop?/ordermill-demo' });
+    expect([await real.exited, await onBroker.exited]).to.deep.equal([1, 1]);
+    expect(real.stderr()).to.contain('Unset DATABASE_URL and PAYMENT_GATEWAY=custom and NODE_ENV=production');
+    expect(onBroker.stderr()).to.contain('Unset AMQP_URL');
     expect(await readdir(dataDir)).to.deep.equal([]);
   });
 
@@ -133,29 +100,6 @@ describe('The demo', () => {
       (open) => open.every(({ id }) => id !== inquiry.id),
     );
     expect(left).to.deep.equal(cases.filter((each) => each !== inquiry));
-  });
-
-  it('keeps its dead letter in RabbitMQ, in the virtual host that the guide creates @release', async function () {
-    skipWithoutRabbitmq(this);
-    const guide = await readFile(new URL('../../../../docs/guides/shop/try-the-demo.md', import.meta.url), 'utf8');
-    const commands = [...guide.matchAll(/^rabbitmqctl (.*)/gm)].map(([, line = '']) => line.replaceAll("'", '').split(' '));
-    const [addHost = [], permit = [], listQueues = []] = commands;
-    const broker = await startRabbitmq();
-    try {
-      await broker.rabbitmqctl(...addHost);
-      await broker.rabbitmqctl(...permit);
-      const AMQP_URL = /^AMQP_URL=(\S+)/m.exec(guide)?.[1]?.replace('localhost', `127.0.0.1:${broker.port}`) ?? '';
-      const url = await startDemo({ AMQP_URL }).says(ready);
-      const queues = await until(
-        () => broker.rabbitmqctl(...listQueues),
-        (listing) => /^ordermill\.voucher\.dlq\s+1$/m.test(listing),
-      );
-      for (const [name] of guide.matchAll(/ordermill\.voucher[\w.]+/g)) expect(queues).to.contain(`${name}\t`);
-      await redriveSample(clientOf(url, 'thisisanadmintoken'));
-    } finally {
-      await stopPrograms();
-      await broker.stop();
-    }
   });
 
   it('leaves a shop alone that happens to be in its folder', async () => {
