@@ -1,7 +1,9 @@
+import { once } from 'node:events';
+import { readdir, readFile, rm } from 'node:fs/promises';
+import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { mainOf, startProgram, stopPrograms, temporaryDirectory, until } from '@ordermill/testbed';
 import { expect } from 'chai';
-import { readFile, rm } from 'node:fs/promises';
 import { withDatabase } from './support/histories.js';
 import { startStandalone } from './support/system.js';
 import { findPostmaster } from './support/postmaster.js';
@@ -55,5 +57,42 @@ describe('The standalone', () => {
     process.kill((await findPostmaster(dataDir)) ?? expect.fail('PostgreSQL does not run'), 'SIGKILL');
     expect(await exited).to.equal(1);
     expect(stderr()).to.contain('PostgreSQL ended unexpectedly');
+  });
+
+  it('names PORT when it is in use, exits with 1 and leaves nothing behind', async () => {
+    const other = createServer().listen(0, '127.0.0.1');
+    await once(other, 'listening');
+    const { port } = other.address() as AddressInfo;
+    const elsewhere = join(dataDir, 'elsewhere');
+    const { exited, stderr } = startProgram(mainOf('standalone'), { DATA_DIR: elsewhere, PORT: `${port}` });
+    expect(await exited).to.equal(1);
+    other.close();
+    expect(stderr())
+      .to.match(/PORT: must be a free port/)
+      .and.to.not.match(/^ +at /m);
+    expect(await readdir(dataDir)).to.not.include('elsewhere');
+  });
+
+  it('names the arguments that it ignores, without their values, and continues', async () => {
+    const args = ['--token', 'secret', '--key=secret', '--migrate'];
+    const { exited, stderr, stdout } = startProgram(mainOf('standalone'), { PORT: 'none' }, args);
+    await exited;
+    expect(stdout()).to.contain('ordermill ignores --token --key. ').and.not.contain('secret');
+    expect(stderr()).to.contain('PORT');
+  });
+
+  it('names every bad variable before it starts anything', async () => {
+    const bad = {
+      DATA_DIR: join(dataDir, 'elsewhere'),
+      PORT: 'x',
+      VOUCHER_VALUE: 'much',
+      DISPATCH_DELAY_MS: '-1',
+      PAYMENT_POLICY: 'none',
+    };
+    const { exited, stderr, stdout } = startProgram(mainOf('standalone'), bad);
+    expect(await exited).to.equal(1);
+    for (const name of ['PORT', 'VOUCHER_VALUE', 'DISPATCH_DELAY_MS', 'PAYMENT_POLICY'])
+      expect(stderr()).to.match(new RegExp(`^  ${name}: `, 'm'));
+    expect(stdout()).to.equal('');
   });
 });
