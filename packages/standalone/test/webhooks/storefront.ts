@@ -10,11 +10,13 @@ import { atEnd } from '../support/clean-up.js';
 
 type Answer = number | 'hang';
 
-interface Received {
+export interface Received {
   readonly event: CloudEvent;
   readonly id: string | undefined;
   readonly path: string | undefined;
   readonly answer: Answer;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: string;
 }
 
 /** Receives webhooks until the suite ends. A wrong signature fails the running test. */
@@ -30,7 +32,7 @@ export const startStorefront = async () => {
     if (body === undefined) return;
     const event = new Webhook(secret).verify(body, headers) as CloudEvent;
     const answer = answerOf(event);
-    received.push({ event, id: headers['webhook-id'], path: request.url, answer });
+    received.push({ event, id: headers['webhook-id'], path: request.url, answer, headers, body });
     if (answer !== 'hang') response.writeHead(answer, { Location: '/moved' }).end();
   };
   const server = createServer((request, response) => void receive(request, response)).listen(port, '127.0.0.1');

@@ -1,24 +1,19 @@
-import { randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
-import { type Environment, freePort, startProgram, until } from '@ordermill/testbed';
+import { eventually, freePort, startProgram, until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { cleanUp } from '../support/clean-up.js';
 import { clientOf } from '../support/client.js';
-import { sharedPostgres, startStandalone, tokens } from '../support/system.js';
-import { expectInOrder, startStorefront, steps, type Storefront } from './storefront.js';
-
-const order = { amount: '207.00', description: 'test für Müller' };
+import { tokens } from '../support/system.js';
+import { expectWebhooksAfterRestart, order, type Shop, startShop } from './shop.js';
+import { steps, type Storefront } from './storefront.js';
 
 describe('Webhooks of the standalone', () => {
   let storefront: Storefront;
-  let env: Environment;
-  let shop: Awaited<ReturnType<typeof startStandalone>>;
+  let shop: Shop;
 
   before(async () => {
-    storefront = await startStorefront();
-    const WEBHOOK_TYPES = 'order.*,order.sent,voucher.*,stock.#,payment.refund-failed';
-    env = { ...storefront.env, DATABASE_URL: await sharedPostgres(), WEBHOOK_TYPES };
-    shop = await startStandalone(env);
+    shop = await startShop();
+    ({ storefront } = shop);
   });
   beforeEach(() => storefront.answer(() => 204));
   after(cleanUp);
@@ -74,38 +69,20 @@ describe('Webhooks of the standalone', () => {
     expect(await (await clientOf(shop.url, tokens.admin).call('/api/ops/queues')).text()).to.contain('webhook.deliveries');
   });
 
-  for (const [signal, exit, count, tag] of [
-    ['SIGTERM', 0, 30, ''],
-    ['SIGKILL', 'SIGKILL', 1_500, ' @release'],
-  ] as const)
-    it(`delivers ${count} orders while the receiver hangs, and posts their events after ${signal}${tag}`, async () => {
-      storefront.answer(() => 'hang');
-      const ids: string[] = [];
-      while (ids.length < count) ids.push((await shop.client.place(order)).id);
-      for (const id of ids) expect(await shop.client.reaching(id)).to.include({ status: 'delivered' });
-      shop.child.kill(signal);
-      expect(await shop.exited).to.equal(exit);
-      expect(shop.stderr()).not.to.contain('did not end in time');
-      storefront.answer(() => 204);
-      shop = await startStandalone(env);
-      for (const id of ids) await expectInOrder(storefront, id);
-    });
-});
-
-describe('The guide to webhooks', () => {
-  after(cleanUp);
-
-  it('has a receiver that accepts the events of an order', async () => {
+  it('are accepted by the receiver of the guide', async () => {
     const guide = await readFile(new URL('../../../../../docs/guides/shop/webhooks.md', import.meta.url), 'utf8');
     const [, source = ''] = /```js\n(.+?)```/s.exec(guide) ?? [];
-    const [PORT, WEBHOOK_SECRET] = [String(await freePort()), `whsec_${btoa(randomUUID())}`];
-    const receiver = startProgram('--input-type=module', { PORT, WEBHOOK_SECRET }, ['--eval', source]);
-    const shop = await startStandalone({
-      DATABASE_URL: await sharedPostgres(),
-      WEBHOOK_URL: `http://127.0.0.1:${PORT}`,
-      WEBHOOK_SECRET,
-    });
+    const PORT = String(await freePort());
+    const receiver = startProgram('--input-type=module', { PORT, WEBHOOK_SECRET: shop.env.WEBHOOK_SECRET }, ['--eval', source]);
     const { id } = await shop.client.place(order);
+    for (const { headers, body } of await storefront.until(id, 'order.delivered')) {
+      const answer = await eventually(() => fetch(`http://127.0.0.1:${PORT}`, { method: 'POST', headers, body }));
+      expect(answer.ok).to.equal(true);
+    }
     expect(await receiver.says(/order\.delivered (\S+)\n/)).to.equal(id);
+  });
+
+  it('delivers 30 orders while the receiver hangs, and posts their events after SIGTERM', async () => {
+    shop = await expectWebhooksAfterRestart(shop, 30, 'SIGTERM');
   });
 });
