@@ -15,18 +15,17 @@ const statusOf = ({ leadsTo }: RequestExample): number => (typeof leadsTo === 'n
 const isElsewhere = ({ onlyWith }: Operation): boolean => onlyWith === 'AUTH_MODE=oidc' || onlyWith === 'PAYMENT_GATEWAY=stripe';
 
 describe('The documented API', () => {
-  const urls = { here: '', elsewhere: '', limited: '' };
+  const urls = { here: '', elsewhere: '' };
   let document: ServedDocument;
   let ready: ReturnType<typeof exampleDataIn>;
 
   before(async () => {
     const { url, databaseUrl } = await theShop();
-    const start = async (env: Readonly<Record<string, string>>) =>
-      (await startStandalone({ DATABASE_URL: databaseUrl, FULFILMENT: 'manual', ...env })).url;
     urls.here = url;
     // On a shared database it would fire the refund timers of the simulated gateway.
-    urls.elsewhere = await start({ ...(await oidcSettings()), DATABASE_URL: await ownPostgres() });
-    urls.limited = await start({ RATE_LIMIT_PER_MINUTE: '1' });
+    const settings = { ...(await oidcSettings()), DATABASE_URL: await ownPostgres() };
+    // Its few examples stay below the rate limit, which a later test exceeds.
+    urls.elsewhere = (await startStandalone({ ...settings, RATE_LIMIT_PER_MINUTE: '30' })).url;
     document = await ServedDocument.at(urls.here);
     ready = exampleDataIn({ client: clientOf(urls.here), admin: clientOf(urls.here, tokens.admin), databaseUrl });
   });
@@ -78,7 +77,7 @@ describe('The documented API', () => {
     const [example] = Object.values(operation?.examples ?? {});
     if (!operation || !example) return expect.fail('there is no such operation');
     const seen = await until(
-      () => send(urls.limited, operation, example, { token: tokens.user }),
+      () => send(urls.elsewhere, operation, example),
       ({ status }) => status === 429,
     );
     expectAsDocumented(operation, seen);

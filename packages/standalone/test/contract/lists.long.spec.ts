@@ -1,11 +1,10 @@
 import type { Problem } from '@ordermill/contracts';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
-import { cleanUp } from '../support/clean-up.js';
 import { type Client, clientOf } from '../support/client.js';
 import { withDatabase } from '../support/histories.js';
-import { sharedPostgres, startStandalone } from '../support/system.js';
 import { tokens } from './support/send.js';
+import { theShop } from './support/shop.js';
 
 type Item = Readonly<Record<string, unknown>>;
 
@@ -19,25 +18,26 @@ describe('Lists', () => {
   let databaseUrl: string;
   let client: Client;
   let admin: Client;
+  /** The lists begin at this time, because other specs have used the shop before. */
+  let startedAt: string;
 
   before(async () => {
-    databaseUrl = await sharedPostgres();
-    const { url, client: user } = await startStandalone({ DATABASE_URL: databaseUrl });
-    client = user;
-    admin = clientOf(url, tokens.admin);
+    const shop = await theShop();
+    databaseUrl = shop.databaseUrl;
+    client = clientOf(shop.url);
+    admin = clientOf(shop.url, tokens.admin);
+    startedAt = new Date().toISOString();
     await several(8, place);
   });
-  after(cleanUp);
 
   const place = async (): Promise<void> => {
     const { id } = await client.place({ amount: 207, description: 'test' });
-    await until(
-      () => client.vouchersOf(id),
-      ([voucher]) => voucher?.locked === false,
-    );
+    await client.reaching(id, new Set(['confirmed']));
+    await admin.call(`/api/orders/${id}/send`, { method: 'POST' });
+    await until(async () => (await client.vouchersOf(id)).length > 0);
   };
   const placeBroken = async (): Promise<void> => {
-    const { id } = await client.place({ amount: 207, description: 'test' });
+    const { id } = await client.place({ amount: 144.44, description: 'test' });
     await until(
       () => pageAt(`/api/ops/dead-letters?subject=${id}`),
       ({ data }) => data.length > 0,
@@ -57,15 +57,15 @@ describe('Lists', () => {
 
   /** Reads pages of three items and adds items between them. Also returns the ids from before. */
   const readWhileItGrows = async (path: string, key: string, grow: () => Promise<void>) => {
-    const before = (await pageAt(`${path}?limit=100`)).data.map((item) => item[key]);
+    const before = (await pageAt(`${path}&limit=100`)).data.map((item) => item[key]);
     const seen: unknown[] = [];
-    let page = await pageAt(`${path}?limit=3`);
+    let page = await pageAt(`${path}&limit=3`);
     for (let pages = 1; ; pages += 1) {
       seen.push(...page.data.map((item) => item[key]));
       const next = nextOf(page);
       if (next === '' || seen.length > 150) return { before, seen, pages };
       if (pages < 4) await grow();
-      page = await pageAt(`${path}?limit=3${next}`);
+      page = await pageAt(`${path}&limit=3${next}`);
     }
   };
 
@@ -75,13 +75,13 @@ describe('Lists', () => {
     ['/api/vouchers', 'code'],
   ] as const)
     it(`show every item at ${path} once, newest first, while more are added`, async () => {
-      const { before, seen, pages } = await readWhileItGrows(path, key, place);
+      const { before, seen, pages } = await readWhileItGrows(`${path}?createdFrom=${startedAt}`, key, place);
       expect(pages).to.be.above(2);
       expect(seen).to.deep.equal(before);
     });
 
   it('show every event at /api/events once, oldest first, while more are added', async () => {
-    const { before, seen } = await readWhileItGrows('/api/events', 'position', place);
+    const { before, seen } = await readWhileItGrows(`/api/events?timeFrom=${startedAt}`, 'position', place);
     expect(seen.slice(0, before.length)).to.deep.equal(before);
     expect(seen)
       .to.deep.equal([...new Set(seen)])
@@ -94,9 +94,9 @@ describe('Lists', () => {
     await inPayments(`
       create function refuse() returns trigger language plpgsql as $$ begin raise exception using errcode = '22021'; end $$;
       create trigger bug before insert on eventing.event_log for each row
-        when (new.service = 'payment') execute function refuse()`);
+        when (new.service = 'payment' and new.data ->> 'amount' = '144.44') execute function refuse()`);
     await several(7, placeBroken);
-    const { before, seen, pages } = await readWhileItGrows('/api/ops/dead-letters', 'id', placeBroken);
+    const { before, seen, pages } = await readWhileItGrows(`/api/ops/dead-letters?failedAfter=${startedAt}`, 'id', placeBroken);
     await inPayments('drop function refuse cascade');
     expect([before.length, pages]).to.deep.equal([7, 3]);
     expect(seen).to.deep.equal(before);

@@ -9,7 +9,7 @@ const start = async () => {
 
 let shop: ReturnType<typeof start> | undefined;
 
-/** The standalone that the quick specs of this folder share. They must not call `cleanUp`, which runs after the last of them. */
+/** The standalone that the specs of this folder share. They must not call `cleanUp`, which runs after the last of them. */
 export const theShop = (): ReturnType<typeof start> => (shop ??= start());
 
 after('stop the shop', cleanUp);
