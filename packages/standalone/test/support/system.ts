@@ -103,7 +103,8 @@ export const startServers = async () => {
   return { brokerUrl, databaseUrl, env };
 };
 
-const deleteQueues = async (url: string): Promise<void> => {
+/** Deletes the queues of the built-in services. */
+export const deleteQueues = async (url: string): Promise<void> => {
   const connection = await connect(url);
   const channel = await connection.createChannel();
   for (const service of [...serviceNames, 'webhook.deliveries']) {
