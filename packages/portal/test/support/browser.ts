@@ -20,6 +20,10 @@ const disabledFeatures = [
   // For each context, Chromium would render two hidden pages of its address bar, which cost as much as a short test.
   'WebUIOmniboxPopup',
   'WebUIOmniboxAimPopup',
+  // A page keeps its process and its compiled scripts when it loads another document.
+  'ProactivelySwapBrowsingInstance',
+  'RenderDocument',
+  'SpareRendererForSitePerProcess',
   // Chromium reads only the last --disable-features, so these repeat what Playwright disables for steady and offline tests.
   'AimEnabled',
   'AvoidCorsURLLoaderRestartOnRedirect',
@@ -39,6 +43,10 @@ const disabledFeatures = [
 const args = [
   '--no-sandbox',
   '--disable-gpu',
+  '--disable-software-rasterizer',
+  '--disable-site-isolation-trials',
+  // The pages live for seconds, so optimising their scripts and collecting their garbage early cost more than they save.
+  '--js-flags=--no-maglev --no-turbofan --single-threaded-gc --min-semi-space-size=32',
   '--disable-background-networking',
   // The pages of the test's OpenID provider would load fonts from the internet.
   '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE *localhost, EXCLUDE 127.*',
@@ -67,6 +75,17 @@ const logFailedScripts = (page: Page): void => {
   });
 };
 
+/**
+ * For reduced motion, the portal gives every property of every element a very short transition. A change of style then needs many frames
+ * to reach the elements that inherit it. The portal sets its own style sheets before the document has loaded, so this one is added last.
+ */
+const disableTransitions = (): void =>
+  document.addEventListener('DOMContentLoaded', () => {
+    const sheet = new CSSStyleSheet();
+    sheet.replaceSync('*, *::before, *::after { transition-property: none !important }');
+    document.adoptedStyleSheets.push(sheet);
+  });
+
 /** Opens a page in a new browser context, which is closed after the test. */
 export const visit = async (url: string, { viewport, colorScheme }: Look = desktop, timezoneId = 'Europe/Berlin') => {
   browser ??= chromium.launch({ executablePath: requireProgram('chromium'), args });
@@ -81,6 +100,7 @@ export const visit = async (url: string, { viewport, colorScheme }: Look = deskt
     timezoneId,
   });
   context.setDefaultTimeout(timeout);
+  await context.addInitScript(disableTransitions);
   const page = await context.newPage();
   const complaints: string[] = [];
   watch(page, complaints);
@@ -90,7 +110,10 @@ export const visit = async (url: string, { viewport, colorScheme }: Look = deskt
 
 export type Visit = Awaited<ReturnType<typeof visit>>;
 
-/** Opens a page of the shared shop before each test of a suite. The object changes with each test. */
+/** The page of the shared shop. It outlives a test that passes, because the portal loads in a used page at half the cost. */
+let kept: (Visit & { readonly url: string }) | undefined;
+
+/** Gives each test of a suite a blank page of the shared shop, without cookies, storage or routes. The object changes with each test. */
 export const visitEachTime = () => {
   const seen = {} as Visit & { readonly url: string };
   before(async function () {
@@ -99,10 +122,24 @@ export const visitEachTime = () => {
   });
   beforeEach(async () => {
     const { url } = await theShop();
-    Object.assign(seen, await visit(url), { url });
+    if (kept?.url !== url) kept = { ...(await visit(url)), url };
+    Object.assign(seen, kept);
   });
-  afterEach(() => expect(seen.complaints).toEqual([]));
+  afterEach(async function () {
+    if (this.currentTest?.isPassed()) await reset(seen.page);
+    else kept = undefined;
+    expect(seen.complaints.splice(0)).toEqual([]);
+  });
   return seen;
+};
+
+const reset = async (page: Page): Promise<void> => {
+  await page.unrouteAll({ behavior: 'ignoreErrors' });
+  await page.evaluate(() => [localStorage, sessionStorage].forEach((storage) => storage.clear()));
+  await page.goto('about:blank');
+  await page.mouse.move(0, 0);
+  await page.context().clearCookies();
+  await page.context().clearPermissions();
 };
 
 /** Opens a page as a development account. It skips the sign-in page, which the tests of sessions cover. */
@@ -114,8 +151,17 @@ export const signIn = async (page: Page, account = 'demo', path = '/'): Promise<
   await page.getByRole('button', { name: `Account of ${account}` }).waitFor();
 };
 
+/** Opens another page of the portal as a link does, which is much cheaper than loading it. `title` must differ from the current page's. */
+export const goTo = async (page: Page, path: string, title: string): Promise<void> => {
+  await page.evaluate((address) => {
+    history.pushState(null, '', address);
+    window.dispatchEvent(new PopStateEvent('popstate'));
+  }, path);
+  await expect(page.locator('h1')).toHaveText(title);
+};
+
 afterEach('close the pages', async () => {
-  for (const context of (await browser)?.contexts() ?? []) await context.close();
+  for (const context of (await browser)?.contexts() ?? []) if (context !== kept?.page.context()) await context.close();
 });
 
 after('close the browser', async () => {

@@ -1,4 +1,6 @@
 import type { Locator, Page } from 'playwright-core';
+import { orderName } from '../../src/format/words.js';
+import { goTo } from './browser.js';
 
 const offset = new Date().getUTCHours() - 12;
 
@@ -39,6 +41,9 @@ export const isOnFirstScreen = (element: Locator): Promise<boolean> =>
 
 export const openTab = (page: Page, name: string): Promise<void> =>
   page.getByRole('navigation', { name: 'Shop' }).getByRole('link', { name }).click();
+
+export const openOrder = (page: Page, order: { readonly id: string }): Promise<void> =>
+  goTo(page, `/shop/orders/${order.id}`, orderName(order));
 
 /** Presses the button of the open dialog, and dismisses the message that follows: it would cover a part of the page. */
 export const confirm = async (page: Page, name: string): Promise<void> => {
