@@ -2,9 +2,19 @@ import type { OrderResponse, PaymentResponse } from '@ordermill/contracts';
 import { orderName } from '../../src/format/words.js';
 import { asShown, expect, phone, signIn, skipWithoutBrowser, visit } from '../support/browser.js';
 import { apiOf } from '../support/customer.js';
-import { judge } from '../support/judge.js';
+import { expectNoOverflow, judge } from '../support/judge.js';
 import { openShop } from '../support/shop.js';
-import { confirm, openTab, orderRow, panel, press, showFilters, startAction, timeZoneAtNoon } from '../support/staff.js';
+import {
+  confirm,
+  openOrder,
+  openTab,
+  orderRow,
+  panel,
+  press,
+  showFilters,
+  startAction,
+  timeZoneAtNoon,
+} from '../support/staff.js';
 import { startStripe, type Stripe } from '../support/stripe.js';
 
 const creditCardDetails = { number: '4242424242424242', cvt: '123', expiry: '12/34' };
@@ -33,7 +43,7 @@ describe('The books in the back office', () => {
     await panel(page, 'Open disputes').getByRole('link').click();
     await panel(page, 'Payment').getByText('The bank is reviewing your answer.').waitFor();
     await expect(page.getByRole('main')).not.toContainText(/Answer (it|by)/, asShown);
-    await judge(page, 'shop-answered');
+    await expectNoOverflow(page, 'shop-answered');
     await openTab(page, 'Orders');
     await orderRow(page, byCard).getByText('Disputed').waitFor();
     await showFilters(page);
@@ -42,7 +52,7 @@ describe('The books in the back office', () => {
     await page.getByText('The last day is before the first').waitFor();
     await expect(page.getByRole('link', { name: 'Export' })).toHaveCount(0);
 
-    await page.goto(`${url}/shop/orders/${byTransfer.id}`);
+    await openOrder(page, byTransfer);
     await startAction(page, 'Cancel order…');
     await confirm(page, 'Cancel order');
     await startAction(page, 'Record late transfer…');
@@ -72,11 +82,9 @@ describe('The books in the back office', () => {
 
     await openTab(page, 'Today');
     await page.getByText('Show the days as a table').click();
-    await judge(page, 'shop-money-by-day');
     await page.getByRole('table', { name: 'Money by day' }).getByRole('link').click();
     await page.getByRole('group', { name: 'Net' }).getByText('€140.00').waitFor();
     await expect(page.getByRole('table').locator('td:last-child')).toHaveText(['€100.00', '€40.00', '-€100.00', '€100.00']);
-    await judge(page, 'shop-ledger');
     const [download] = await Promise.all([
       page.waitForEvent('download'),
       page.getByRole('link', { name: 'Export as xlsx' }).click(),
@@ -90,13 +98,13 @@ describe('The books in the back office', () => {
       .getByRole('link', { name: orderName(byCard) })
       .click();
     await panel(page, 'Payment').getByText('Your balance at the payment gateway is too low.').waitFor();
-    await judge(page, 'shop-pending-refund');
+    await expectNoOverflow(page, 'shop-pending-refund');
 
     // An admin can end a dispute only after its provider has stopped reporting it.
     const abandoned = await place('60.00');
     await api.call(`/api/payments/pay/${abandoned.id}`, { creditCardDetails });
     await stripe.dispute(url, abandoned.id, { status: 'needs_response', amount: 6_000 });
-    await page.goto(`${url}/shop/orders/${abandoned.id}`);
+    await openOrder(page, abandoned);
     await press(page, 'Record outcome…');
     await page.getByRole('radio', { name: 'Lost' }).check();
     await press(page, 'Record outcome');
@@ -128,7 +136,7 @@ describe('The books in the back office', () => {
     await api.waitForItem<OrderResponse>('/api/orders', ({ id, status }) => id === repaid.id && status === 'confirmed');
     for (const step of ['send', 'deliver']) await api.call(`/api/orders/${repaid.id}/${step}`, {});
     await stripe.dispute(url, repaid.id, { status: 'lost', amount: 7_000 });
-    await page.goto(`${url}/shop/orders/${repaid.id}`);
+    await openOrder(page, repaid);
     await press(page, 'Record new payment…');
     await page.getByLabel('Reference').fill('transfer 2026-0149');
     await judge(page, 'shop-repayment');
@@ -137,7 +145,7 @@ describe('The books in the back office', () => {
     await expect(net).toContainText('€70.00');
     await page.getByText('A chargeback was lost').waitFor({ state: 'hidden' });
     await panel(page, 'What happened').getByText('Paid again').waitFor();
-    await judge(page, 'shop-repaid');
+    await expectNoOverflow(page, 'shop-repaid');
     await openTab(page, 'Orders');
     await orderRow(page, repaid).getByText('Paid again').waitFor();
     await orderRow(page, repaid).getByRole('link').click();
@@ -158,14 +166,14 @@ describe('The books in the back office', () => {
     const { page, complaints } = await visit(url, phone, timeZoneAtNoon);
     await signIn(page, 'admin');
     await page.getByRole('note').getByText('npm start -- --demo').waitFor();
-    await judge(page, 'shop-empty');
+    await expectNoOverflow(page, 'shop-empty');
 
     const api = apiOf(url, 'thisisanadmintoken');
     const { id } = await api.call<OrderResponse>('/api/orders', { items: [{ name: 'Mug', price: '10.00', quantity: 3 }] });
     await api.waitForItem<OrderResponse>('/api/orders', (order) => order.id === id && order.status === 'confirmed');
     await page.getByRole('note').waitFor({ state: 'hidden' });
 
-    await page.goto(`${url}/shop/orders/${id}`);
+    await openOrder(page, { id });
     await startAction(page, 'Cancel items…');
     const dialog = page.getByRole('dialog');
     await dialog.getByLabel('Mug').fill('1');
@@ -179,7 +187,7 @@ describe('The books in the back office', () => {
     await confirm(page, 'Record as received');
     const shortfall = page.getByText('You have €18.00 less than the kept goods cost');
     await shortfall.waitFor();
-    await judge(page, 'shop-short-payment');
+    await expectNoOverflow(page, 'shop-short-payment');
     await press(page, 'Withdraw payment…');
     await confirm(page, 'Withdraw €2.00');
     await shortfall.waitFor({ state: 'hidden' });

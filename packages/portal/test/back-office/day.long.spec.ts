@@ -5,7 +5,7 @@ import type { Page } from 'playwright-core';
 import { orderName } from '../../src/format/words.js';
 import { asShown, desktop, expect, phone, signIn, skipWithoutBrowser, visit } from '../support/browser.js';
 import { apiOf } from '../support/customer.js';
-import { judge } from '../support/judge.js';
+import { expectNoOverflow, judge } from '../support/judge.js';
 import { openShop } from '../support/shop.js';
 import {
   confirm,
@@ -141,8 +141,7 @@ const correctAddress = async ({ page }: Day, lastName: string, order: OrderRespo
   await page.getByLabel('New note').fill('Called: the house number is <b>11</b>.');
   await press(page, 'Add note');
   await panel(page, 'Notes').getByRole('listitem').getByText('Called: the house number is <b>11</b>.').waitFor();
-  await page.evaluate(() => window.scrollTo(0, 0));
-  await judge(page, 'shop-order');
+  await expectNoOverflow(page, 'shop-order');
   await page.getByRole('link', { name: 'Back to Orders' }).click();
   await page.waitForURL(list);
 };
@@ -171,7 +170,7 @@ const readToday = async ({ page }: Day, disputed: OrderResponse): Promise<void> 
     .getByText(/Answer by .*in 7 days/)
     .waitFor();
   await panel(page, 'Money by day').getByRole('img').waitFor();
-  await judge(page, 'shop-today');
+  await expectNoOverflow(page, 'shop-today');
   await panel(page, 'Open disputes')
     .getByRole('link', { name: orderName(disputed) })
     .click();
@@ -223,7 +222,7 @@ const sendParcels = async (
     if (withLabels) await scan(labelOf(code));
     if (index > 0) continue;
     await page.getByRole('button', { name: 'Print 4 slips' }).waitFor();
-    await judge(page, 'shop-to-send');
+    await expectNoOverflow(page, 'shop-to-send');
   }
   await page.getByText('Nothing to send').waitFor();
   await page.getByRole('log').getByText('is on hold. Do not send it.').waitFor();
@@ -240,7 +239,7 @@ const returnTransfer = async ({ page }: Day, order: OrderResponse): Promise<void
     .click();
   await page.getByRole('button', { name: 'Record as paid…' }).waitFor();
   await expect(page.getByRole('button', { name: 'Repeat refund…' })).toHaveCount(0);
-  await judge(page, 'shop-open-refund');
+  await expectNoOverflow(page, 'shop-open-refund');
   await press(page, 'Record as paid…');
   await page.getByLabel('Reference').fill('transfer 2026-0201');
   await confirm(page, 'Record as paid');
@@ -259,7 +258,7 @@ const decideLostDispute = async ({ page, url, stripe }: Day, order: OrderRespons
     .click();
   await page.getByText('You still have €0.80 of €100.00.').waitFor();
   await panel(page, 'Payment').getByText(stripe.intentOf(order.id)).waitFor();
-  await judge(page, 'shop-lost-dispute');
+  await expectNoOverflow(page, 'shop-lost-dispute');
   await startAction(page, 'Release…');
   await page.getByRole('dialog').getByLabel('Note').fill('Paid again in cash.');
   await confirm(page, 'Release order');
@@ -284,7 +283,7 @@ const exportDay = async ({ page, url }: Day): Promise<void> => {
     .first()
     .waitFor();
   await expect.poll(() => isOnFirstScreen(page.locator('tbody tr').nth(3)), 'the fourth order').toBe(true);
-  await judge(page, 'shop-orders');
+  await expectNoOverflow(page, 'shop-orders');
   await page.getByRole('row', { name: 'Dora Beispiel' }).first().getByRole('link').click();
   await panel(page, 'Customer’s vouchers').getByText('Not yet usable').first().waitFor();
   await openTab(page, 'Today');

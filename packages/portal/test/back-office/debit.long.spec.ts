@@ -1,8 +1,8 @@
 import type { OrderResponse } from '@ordermill/contracts';
 import type { Page } from 'playwright-core';
-import { expect, signIn, skipWithoutBrowser, visit } from '../support/browser.js';
+import { expect, goTo, signIn, skipWithoutBrowser, visit } from '../support/browser.js';
 import { apiOf, customerOf } from '../support/customer.js';
-import { inBothLooks, judgeBothLooks } from '../support/judge.js';
+import { inBothLooks } from '../support/judge.js';
 import { queryService } from '../support/shop-database.js';
 import { openShop, type Shop } from '../support/shop.js';
 import { orderRow, panel, press } from '../support/staff.js';
@@ -52,9 +52,9 @@ describe('A slow payment at Stripe', () => {
   });
   after(() => (stripe as FakeStripe | undefined)?.close());
 
-  const payByDebit = async (page: Page): Promise<string> => {
-    const { id } = await customerOf(shop.url).place({ amount: '310.00', description: 'Espresso machine', paymentMode: 'manual' });
-    await signIn(page, 'demo', `/orders/${id}`);
+  const payByDebit = async (page: Page, description: string): Promise<string> => {
+    const { id } = await customerOf(shop.url).place({ amount: '310.00', description, paymentMode: 'manual' });
+    await goTo(page, `/orders/${id}`, description);
     await page.getByRole('button', { name: 'Pay with Stripe' }).click();
     await page.getByLabel('IBAN').fill('DE89370400440532013000');
     await page.getByRole('button', { name: 'Debit 310.00 EUR' }).click();
@@ -86,7 +86,6 @@ describe('A slow payment at Stripe', () => {
     await expect(page.getByRole('link', { name: 'Open the payment instructions' })).toHaveAttribute('href', slipUrl);
     await expect(page.getByRole('status', { name: 'Status' })).toHaveText('Awaiting payment');
     await expect(page.getByRole('main')).not.toContainText('no need to pay again');
-    await judgeBothLooks(page, 'slip');
     await signIn(page, 'admin', '/shop/orders');
     await inBothLooks(page, () => expect(orderRow(page, order)).toContainText(/WEB-1042.*Awaiting payment/));
   });
@@ -96,9 +95,9 @@ describe('A slow payment at Stripe', () => {
     // The portal tries again if the payment of a new order is late.
     const json = { status: 404, code: 'payment_not_found', detail: 'Not yet.' };
     await page.route(/checkout$/, (route) => route.fulfill({ status: 404, json }), { times: 1 });
-    const failing = await payByDebit(page);
-    const succeeding = await payByDebit(page);
-    await judgeBothLooks(page, 'processing');
+    await signIn(page, 'demo', '/orders');
+    const failing = await payByDebit(page, 'Espresso machine');
+    const succeeding = await payByDebit(page, 'Grinder');
 
     await shop.goAway();
     stripe.sessions.clockAheadMs = 5 * 86_400_000;
@@ -106,7 +105,6 @@ describe('A slow payment at Stripe', () => {
     await expect.poll(fireTimers).toBe(0);
     await signIn(page, 'admin', '/shop/orders');
     await orderRow(page, { id: succeeding }).getByText('Payment processing').waitFor();
-    await judgeBothLooks(page, 'shop-processing');
     await orderRow(page, { id: succeeding }).getByRole('link').click();
     await page.getByText('is being processed').waitFor();
     await page.getByRole('button', { name: /actions/i }).click();
@@ -128,12 +126,10 @@ describe('A slow payment at Stripe', () => {
     await orderRow(page, { id: failing }).getByText('Failed').waitFor();
     await orderRow(page, { id: failing }).getByRole('link').click();
     await failure.waitFor();
-    await judgeBothLooks(page, 'shop-failed-debit');
     expect(await readOrder(failing)).toMatchObject({ status: 'created', fulfilment: 'none' });
 
     await signIn(page, 'demo', `/orders/${failing}`);
     await failure.waitFor();
-    await judgeBothLooks(page, 'failed-debit');
     await press(page, 'Pay with Stripe');
     await page.getByLabel('Card number').fill('4242424242424242');
     await press(page, 'Pay 310.00 EUR');

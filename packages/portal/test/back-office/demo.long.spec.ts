@@ -4,12 +4,13 @@ import type { LedgerEntry, OrderResponse, Page as ListPage, VoucherResponse } fr
 import { eventually } from '@ordermill/testbed';
 import type { Locator, Page } from 'playwright-core';
 import { orderName } from '../../src/format/words.js';
-import { asShown, desktop, expect, phone, signIn, skipWithoutBrowser, type Visit, visit } from '../support/browser.js';
+import { asShown, desktop, expect, goTo, phone, signIn, skipWithoutBrowser, type Visit, visit } from '../support/browser.js';
 import { apiOf } from '../support/customer.js';
-import { judge, judgeBothLooks } from '../support/judge.js';
+import { judge } from '../support/judge.js';
 import { openDemo } from '../support/shop.js';
 import {
   confirm,
+  openOrder,
   openTab,
   orderRow,
   panel,
@@ -44,7 +45,7 @@ describe('The demo', () => {
     for (const path of ['vouchers', 'payments']) await admin().call(`/api/${path}/demo/handler`, { isBroken: false });
     seen = await visit(url, desktop, timeZone);
     page = seen.page;
-    await signIn(page, 'admin');
+    await signIn(page, 'admin', '/shop');
   });
   afterEach(() => expect(seen.complaints).toEqual([]));
 
@@ -58,7 +59,7 @@ describe('The demo', () => {
   const openSample = async (description: string): Promise<OrderResponse> => {
     const { data } = await admin().call<ListPage<OrderResponse>>('/api/orders?all=true&limit=100');
     const order = data.find((each) => each.description === description) ?? fail(`no sample "${description}"`);
-    await page.goto(`/shop/orders/${order.id}`);
+    await openOrder(page, order);
     return order;
   };
 
@@ -99,8 +100,7 @@ describe('The demo', () => {
     await page.getByText(afterFirstFailure).waitFor();
     await page.getByText('The event is a dead letter after 9 attempts').waitFor();
     await page.getByText('When all 9 have failed').waitFor();
-    await page.evaluate(() => window.scrollTo(0, 0));
-    await judgeBothLooks(page, 'demo-failure');
+    await judge(page, 'demo-failure');
     const orderId = page.url().slice(-36);
     expect(await vouchersOf(orderId)).toEqual([]);
 
@@ -113,7 +113,7 @@ describe('The demo', () => {
   });
 
   it('shows a failing payment, which a later retry takes once', async () => {
-    await page.goto('/ops/failure');
+    await goTo(page, '/ops/failure', 'Try a failure');
     await press(page, 'Break the payment handler');
     await page.getByText('Broken', { exact: true }).waitFor();
     await press(page, 'Place an order');
@@ -127,8 +127,6 @@ describe('The demo', () => {
     if (await redrive.isVisible()) await redrive.click();
     await send.click();
     await page.getByText('The order has 1 payment and 1 voucher').waitFor();
-    await page.evaluate(() => window.scrollTo(0, 0));
-    await judge(page, 'demo-failure-repaired');
   });
 
   it('has work in every panel of Today, which the guide clears', async () => {
@@ -140,7 +138,8 @@ describe('The demo', () => {
     await expect(page.getByRole('main').getByRole('heading', { level: 2 })).toHaveText(titles);
     for (const title of titles) expect(guide).toMatch(new RegExp(`^\\| ${title} +\\|`, 'm'));
     await panel(page, 'Money by day').getByRole('img').waitFor();
-    await judgeBothLooks(page, 'demo-today');
+    await page.getByText('Show the days as a table').click();
+    await judge(page, 'demo-today');
 
     await clear('On hold', async () => {
       await follow('Release');
@@ -174,9 +173,6 @@ describe('The demo', () => {
 
     await openTab(page, 'Today');
     for (const title of workPanels) await countIn(page, title).getByText('0', { exact: true }).waitFor();
-    await page.getByText('Show the days as a table').click();
-    await page.evaluate(() => window.scrollTo(0, 0));
-    await judgeBothLooks(page, 'demo-today-cleared');
 
     const today = new Intl.DateTimeFormat('sv', { timeZone }).format();
     const query = new URLSearchParams({ from: today, to: today, timeZone, limit: '500' }).toString();
@@ -216,8 +212,6 @@ describe('The demo', () => {
     await page.getByLabel('Total').getByText('€2,061.00').waitFor();
     await press(page, 'Place order');
     await panel(page, 'Address').getByText('Fill this in').waitFor();
-    await page.evaluate(() => window.scrollTo(0, 0));
-    await judgeBothLooks(page, 'demo-enter-order');
     await page.getByLabel('Country').selectOption('Germany');
     await press(page, 'Place order');
 
@@ -233,22 +227,21 @@ describe('The demo', () => {
     await page.getByLabel('Reference').fill('Mugs');
     await press(page, 'Record and open refund');
     await page.getByRole('alert').getByText('This transfer is recorded already.').waitFor();
-    await judgeBothLooks(page, 'demo-not-due');
+    await judge(page, 'demo-not-due');
     await page.getByLabel('Reference').fill('Mugs, 2 March');
     await confirm(page, 'Record and open refund');
     await panel(page, 'Payment').getByText('Refund open').waitFor();
-    await judgeBothLooks(page, 'demo-not-due-refund');
     await openTab(page, 'Orders');
     const row = orderRow(page, order);
     await row.getByText('Refund open').waitFor();
-    await judgeBothLooks(page, 'demo-orders');
+    await judge(page, 'demo-orders');
     await row.getByRole('link').click();
     await follow('Withdraw');
     await confirm(page, 'Withdraw €2,061.00');
     await panel(page, 'Payment').getByText('Refund open').waitFor({ state: 'hidden' });
     await openTab(page, 'Ledger');
     await page.getByRole('row', { name: /Payment withdrawn.*-€2,061\.00/ }).waitFor();
-    await judgeBothLooks(page, 'demo-ledger');
+    await judge(page, 'demo-ledger');
   });
 
   it('corrects the number of one parcel, sends it again, and finds its return', async () => {
@@ -267,7 +260,7 @@ describe('The demo', () => {
 
     await page.getByRole('link', { name: 'Send parcel 2 again…' }).click();
     await page.getByText('There is nothing to pay.').waitFor();
-    await judgeBothLooks(page, 'demo-send-again');
+    await judge(page, 'demo-send-again');
     await press(page, 'Place order');
     await page.getByRole('status', { name: 'Status' }).getByText('Confirmed').waitFor();
     const replacement = await reaching(page.url().slice(-36), () => true);
@@ -281,7 +274,6 @@ describe('The demo', () => {
       .getByRole('note')
       .getByRole('link', { name: orderName(replacement) })
       .waitFor();
-    await judgeBothLooks(page, 'demo-parcels');
 
     await admin().call(`/api/orders/${original.id}/returns`, { lines: [{ line: 1, quantity: 1 }] });
     await openTab(page, 'Orders');
@@ -303,19 +295,17 @@ describe('The demo', () => {
     await reaching(id, ({ status }) => status === 'confirmed');
     await admin().call(`/api/orders/${id}/cancellations`, { lines: [{ line: 0, quantity: 1 }], refund: '3000' });
 
-    const [buyer, packer] = [await visit(url, phone), await visit(url)];
+    const buyer = await visit(url, phone);
     await signIn(buyer.page, 'demo', `/orders/${id}`);
     for (const title of ['Cancelled items', 'What happened'])
       await panel(buyer.page, title).getByText('Refund of €100.00').waitFor();
     await expect(buyer.page.getByRole('main')).not.toContainText(/3,000|By admin/, asShown);
-    await signIn(packer.page, 'packer');
-    const row = orderRow(packer.page, { id });
+    await signIn(page, 'packer');
+    const row = orderRow(page, { id });
     await row.getByText('Nothing is paid').waitFor();
-    await judgeBothLooks(packer.page, 'demo-nothing-paid-list');
     await row.getByRole('link').click();
-    await packer.page.getByText('Nothing is paid for this order').waitFor();
-    await judgeBothLooks(packer.page, 'demo-nothing-paid');
-    expect([...buyer.complaints, ...packer.complaints]).toEqual([]);
+    await page.getByText('Nothing is paid for this order').waitFor();
+    expect(buyer.complaints).toEqual([]);
   });
 });
 

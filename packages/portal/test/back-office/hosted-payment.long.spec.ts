@@ -1,7 +1,7 @@
 import type { PaymentResponse } from '@ordermill/contracts';
 import { desktop, expect, phone, signIn, skipWithoutBrowser, visit } from '../support/browser.js';
 import { apiOf, customerOf } from '../support/customer.js';
-import { judge } from '../support/judge.js';
+import { expectNoOverflow, judge } from '../support/judge.js';
 import { openShop } from '../support/shop.js';
 import { confirm, orderRow, press, startAction } from '../support/staff.js';
 
@@ -70,7 +70,7 @@ describe('Hosted payment, stopped refunds and disputes in the portal', () => {
     await page.route('/api/payments/providers', (route) => route.fulfill({ json: { data } }));
     await signIn(page, 'demo', `/orders/${orderId}`);
     await page.getByRole('button', { name: 'Pay with Paywell' }).waitFor();
-    await judge(page, 'providers');
+    await expectNoOverflow(page, 'providers');
 
     await page.route('/api/payments/providers', (route) => route.fulfill({ status: 400 }));
     await page.reload();
@@ -98,7 +98,6 @@ describe('Hosted payment, stopped refunds and disputes in the portal', () => {
     await dialog.getByRole('button', { name: 'Refund' }).click();
     await refundOf('€12.50').getByText('Stopped').waitFor();
     await dialog.waitFor({ state: 'hidden' });
-    await judge(page, 'stopped-refunds');
     await page.getByRole('link', { name: 'Back to Orders' }).click();
     await page.getByRole('combobox', { name: 'Payment' }).selectOption('Refund open');
     await page.locator('[aria-busy=false] tbody:not(:has(tr + tr))').waitFor();
@@ -128,6 +127,6 @@ describe('Hosted payment, stopped refunds and disputes in the portal', () => {
     const panel = page.getByRole('region', { name: 'Payment' });
     await panel.getByText('Dispute over €310.00').waitFor();
     await expect(panel.getByRole('button', { name: /Repeat|Record/ })).toHaveCount(0);
-    await judge(page, 'dispute');
+    await expectNoOverflow(page, 'dispute');
   });
 });

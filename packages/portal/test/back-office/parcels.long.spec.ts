@@ -2,11 +2,32 @@ import { text } from 'node:stream/consumers';
 import type { OrderResponse } from '@ordermill/contracts';
 import type { Page } from 'playwright-core';
 import { orderName } from '../../src/format/words.js';
-import { asShown, desktop, expect, type Look, phone, signIn, skipWithoutBrowser, type Visit, visit } from '../support/browser.js';
+import {
+  asShown,
+  desktop,
+  expect,
+  goTo,
+  type Look,
+  phone,
+  signIn,
+  skipWithoutBrowser,
+  type Visit,
+  visit,
+} from '../support/browser.js';
 import { apiOf } from '../support/customer.js';
-import { inBothLooks, judgeBothLooks } from '../support/judge.js';
+import { inBothLooks, judge } from '../support/judge.js';
 import { openShop, theShop, warehouseSettings } from '../support/shop.js';
-import { confirm, isOnFirstScreen, openTab, orderRow, panel, press, startAction, timeZoneAtNoon } from '../support/staff.js';
+import {
+  confirm,
+  isOnFirstScreen,
+  openOrder,
+  openTab,
+  orderRow,
+  panel,
+  press,
+  startAction,
+  timeZoneAtNoon,
+} from '../support/staff.js';
 
 /** The order of the guide "Take and fulfil orders". The offer takes a tenth off each line of goods, and the total is 94.90. */
 const basket = {
@@ -136,7 +157,7 @@ const correctAddress = async ({ shop, other, admin, packer }: Day): Promise<void
 const cancelMugs = async ({ order, admin, packer }: Day): Promise<void> => {
   const oldCode = await printSlip(packer, order, { shows: /3\s+Mug/, omits: /Shipping|Spring offer|€/ });
 
-  await admin.goto(`/shop/orders/${order.id}`);
+  await openOrder(admin, order);
   await startAction(admin, 'Cancel items…');
   await dialog(admin).getByText('it must be updated first').waitFor();
   await dialog(admin).getByLabel('Mug').fill('3');
@@ -189,8 +210,8 @@ const sendTwoParcels = async ({ shop, order, packer }: Day): Promise<void> => {
 
 const deliverBothOrders = async ({ shop, order, other, packer }: Day): Promise<void> => {
   for (const path of ['/shop', '/shop/orders', '/orders']) {
-    await packer.goto(path);
-    await packer.waitForURL('**/shop/to-send');
+    await goTo(packer, '/shop/on-the-way', 'On the way');
+    await goTo(packer, path, 'To send');
   }
   await openTab(packer, 'On the way');
   await orderRow(packer, order).getByText('PX2').waitFor();
@@ -295,7 +316,7 @@ describe('The pages for parcels and returns', () => {
 
   const judgeDialog = async (page: Page, name: string): Promise<void> => {
     await dialog(page).waitFor();
-    await judgeBothLooks(page, name);
+    await judge(page, name);
     await page.keyboard.press('Escape');
     await dialog(page).waitFor({ state: 'hidden' });
   };
@@ -304,13 +325,13 @@ describe('The pages for parcels and returns', () => {
     const { page, complaints } = await visitAs(shop, 'packer', '/');
     await orderRow(page, unsent).getByText('Has a refund').waitFor();
     await orderRow(page, partlySent).getByText('2 × Mug · 1 × Teapot').waitFor();
-    await judgeBothLooks(page, 'parcels-to-send');
+    await judge(page, 'parcels-to-send');
     await openTab(page, 'On the way');
     await orderRow(page, partlySent).getByText('PX1').waitFor();
-    await judgeBothLooks(page, 'parcels-on-the-way');
+    await judge(page, 'parcels-on-the-way');
     await orderRow(page, partlySent).getByRole('link').click();
     await panel(page, 'Parcels').waitFor();
-    await judgeBothLooks(page, 'parcels-warehouse-order');
+    await judge(page, 'parcels-warehouse-order');
     await press(page, 'Mark as sent…');
     await dialog(page).getByLabel('Send only a part').check();
     await dialog(page).getByLabel('Mug').fill('3');
@@ -322,10 +343,10 @@ describe('The pages for parcels and returns', () => {
   it('are accessible for admins', async () => {
     const { page, complaints } = await visitAs(shop, 'admin', `/shop/orders/${partlySent.id}`);
     await panel(page, 'What happened').getByText('Return 1 opened').waitFor();
-    await judgeBothLooks(page, 'parcels-admin-order');
+    await judge(page, 'parcels-admin-order');
     await press(page, 'Receive…');
     await judgeDialog(page, 'parcels-receive');
-    await page.goto(`/shop/orders/${unsent.id}`);
+    await openOrder(page, unsent);
     await startAction(page, 'Cancel items…');
     await press(page, 'Choose all');
     await dialog(page).getByRole('button', { name: 'Cancel the whole order' }).waitFor();
@@ -333,8 +354,7 @@ describe('The pages for parcels and returns', () => {
     await dialog(page).getByText('€9.00 went back to the customer earlier').waitFor();
     await judgeDialog(page, 'parcels-cancel-items');
 
-    await page.goto(`/shop/orders/${large.id}`);
-    await page.getByRole('heading', { level: 1, name: orderName(large) }).waitFor();
+    await openOrder(page, large);
     await page.getByText('An admin holds this order').waitFor();
     const items = panel(page, 'Items');
     await inBothLooks(page, async () => {
@@ -345,7 +365,7 @@ describe('The pages for parcels and returns', () => {
     await items.getByText('no. 29').waitFor();
     await press(page, 'More actions');
     await page.getByRole('menu').waitFor();
-    await judgeBothLooks(page, 'parcels-large-order');
+    await judge(page, 'parcels-large-order');
     expect(complaints).toEqual([]);
   });
 
@@ -353,7 +373,7 @@ describe('The pages for parcels and returns', () => {
     const { page, complaints } = await visitAs(shop, 'demo', `/orders/${partlySent.id}`);
     await panel(page, 'Parcels').getByText('Still to send').waitFor();
     await panel(page, 'What happened').getByText('Return 1 opened').waitFor();
-    await judgeBothLooks(page, 'parcels-customer-order');
+    await judge(page, 'parcels-customer-order');
     expect(complaints).toEqual([]);
   });
 });

@@ -1,6 +1,6 @@
 import { asShown, desktop, expect, phone, signIn, skipWithoutBrowser, visit } from '../support/browser.js';
 import { customerOf } from '../support/customer.js';
-import { judge, judgeBothLooks } from '../support/judge.js';
+import { expectNoOverflow, inBothLooks, judge } from '../support/judge.js';
 import { theShop, warehouseSettings } from '../support/shop.js';
 import { confirm, panel, press, startAction } from '../support/staff.js';
 
@@ -27,7 +27,6 @@ describe('The portal of a shop with a storefront and a warehouse', () => {
     const admin = await visit(url, desktop);
     await signIn(admin.page, 'admin', '/shop/to-send');
     await admin.page.getByRole('link', { name: id.slice(-8) }).waitFor();
-    await judge(admin.page, 'orders-to-send');
     // Links to the customer's page lead admins to the shop.
     await admin.page.goto(`/orders/${id}`);
     await panel(admin.page, 'Billing').getByText('Domplatz 2').waitFor();
@@ -38,7 +37,6 @@ describe('The portal of a shop with a storefront and a warehouse', () => {
     await dialog.getByLabel('Tracking link').fill('ftp://post.example.org');
     await dialog.getByRole('button', { name: 'Mark as sent' }).click();
     await dialog.locator('[aria-invalid=true]').fill('https://post.example.org/PX123');
-    await judge(admin.page, 'shipment');
     await dialog.getByRole('button', { name: 'Mark as sent' }).click();
     await dialog.waitFor({ state: 'hidden' });
     await startAction(admin.page, 'Edit tracking…');
@@ -59,7 +57,7 @@ describe('The portal of a shop with a storefront and a warehouse', () => {
     await expect(panel(page, 'Billing')).toContainText('Domplatz 2');
     await expect(panel(page, 'Items')).toContainText('engraving: For Özlem');
     await expect(page.getByRole('main')).not.toContainText('_bin');
-    await judge(page, 'sent-order');
+    await expectNoOverflow(page, 'sent-order');
 
     await admin.page.getByRole('button', { name: 'Mark as delivered…' }).click();
     await dialog.getByRole('button', { name: 'Mark as delivered' }).click();
@@ -101,8 +99,7 @@ describe('The portal of a shop with a storefront and a warehouse', () => {
     await press(page, 'Place order');
     await page.getByText('Value must have at most 500 characters').waitFor();
     await page.locator('[aria-invalid=true]').fill('W'.repeat(200));
-    await page.evaluate(() => window.scrollTo(0, 0));
-    await judgeBothLooks(page, 'enter-metadata');
+    await judge(page, 'enter-metadata');
     await placeOrder();
     await page.reload();
 
@@ -115,7 +112,7 @@ describe('The portal of a shop with a storefront and a warehouse', () => {
     await confirm(page, 'Cancel items');
     await expect(panel(page, 'Cancelled items')).toContainText('engraving: WWW');
     await expect(panel(page, 'What happened')).toContainText('1 × Pen (engraving: WWW');
-    await judgeBothLooks(page, 'long-metadata');
+    await inBothLooks(page, () => expectNoOverflow(page, 'long-metadata'));
 
     await startAction(page, 'Mark as sent…');
     await confirm(page, 'Mark as sent');

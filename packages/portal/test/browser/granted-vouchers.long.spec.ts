@@ -1,6 +1,6 @@
 import { expect, signIn, visit, visitEachTime } from '../support/browser.js';
 import { customerOf } from '../support/customer.js';
-import { judgeBothLooks } from '../support/judge.js';
+import { judge } from '../support/judge.js';
 import { confirm, panel, press } from '../support/staff.js';
 
 describe('A voucher from the shop', () => {
@@ -12,19 +12,17 @@ describe('A voucher from the shop', () => {
     await signIn(page, 'admin', `/shop/orders/${id}`);
     await press(page, 'Give voucher…');
     await page.getByLabel('Value in EUR').fill('7,50');
-    await judgeBothLooks(page, 'voucher-grant');
+    await judge(page, 'voucher-grant');
     await confirm(page, 'Give voucher');
     const vouchers = panel(page, 'Customer’s vouchers');
     await vouchers.getByText(/7\.50.* from the shop, until/).waitFor();
     await expect(vouchers.getByRole('link')).toHaveCount(0);
-    await judgeBothLooks(page, 'voucher-granted');
 
     const customer = await visit(url);
     await signIn(customer.page, 'dan', '/vouchers');
     const card = customer.page.getByRole('listitem').filter({ hasText: /Expires.* from the shop/ });
     await card.waitFor();
     await expect(card.getByRole('link')).toHaveCount(0);
-    await judgeBothLooks(customer.page, 'voucher-granted-customer');
 
     await press(page, 'Revoke…');
     await confirm(page, 'Revoke voucher');
@@ -48,14 +46,13 @@ describe('A voucher from the shop', () => {
 
     await page.getByRole('link', { name: 'My vouchers' }).click();
     await page.getByRole('heading', { name: 'My vouchers' }).waitFor();
-    await judgeBothLooks(page, 'vouchers-of-admin');
     await page.getByRole('link', { name: 'find one of their orders' }).click();
     await page.getByRole('searchbox').fill(`“${code.toLowerCase().replace('-', ' ').replace('-', '')}”`);
     await page.keyboard.press('Enter');
     const voucher = panel(page, 'Voucher');
     await expect(voucher).toContainText(`used for ${number}`);
     await expect(page.getByRole('table').getByRole('link')).toHaveText([number]);
-    await judgeBothLooks(page, 'voucher-found');
+    await judge(page, 'voucher-found');
     await voucher.getByRole('link', { name: 'All their orders' }).click();
     await expect(page.getByRole('searchbox')).toHaveValue(first.userId);
     await expect(voucher).toBeHidden();

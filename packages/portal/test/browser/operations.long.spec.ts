@@ -1,6 +1,6 @@
-import { expect, signIn, visitEachTime } from '../support/browser.js';
+import { expect, goTo, signIn, visitEachTime } from '../support/browser.js';
 import { customerOf } from '../support/customer.js';
-import { judgeBothLooks } from '../support/judge.js';
+import { judge } from '../support/judge.js';
 import { addressOf, lettersOf, poison } from '../support/operator.js';
 import { queryService, whileViewIsHeld } from '../support/shop-database.js';
 
@@ -13,29 +13,26 @@ describe('The operations pages of the portal', () => {
     const { order, letter } = await poison('Espresso machine, paid in cash');
     const { page } = seen;
     await signIn(page, 'admin', '/ops');
-    const pages = {
-      '/ops': 'Running',
-      '/ops/dead-letters': 'the order costs 310.00 EUR',
-      [`/ops/dead-letters?subject=${order.id}`]: 'payment.confirmed',
-      [addressOf(letter)]: 'Stack trace',
-      '/ops/activity?minutes=15': 'Messages waiting',
-      [`/ops/journeys/${order.id}`]: 'payment.confirmed',
-      '/ops/archive': 'order.created',
-      '/ops/queues': 'Up to date',
-      '/ops/consumers': 'order.created',
-      '/ops/timers': 'payment.expiry-due',
-      '/ops/projections': 'View of the order service',
-      '/ops/audit': 'Service',
-    };
-    for (const [address, text] of Object.entries(pages)) {
-      await page.goto(address);
+    const pages = [
+      ['/ops', 'Operations', 'Running'],
+      ['/ops/dead-letters', 'Dead letters', 'the order costs 310.00 EUR'],
+      ['/ops/activity?minutes=15', 'Activity', 'Messages waiting'],
+      [`/ops/dead-letters?subject=${order.id}`, 'Dead letters', 'payment.confirmed'],
+      [`/ops/journeys/${order.id}`, 'Journey', 'payment.confirmed'],
+      ['/ops/archive', 'Archive', 'order.created'],
+      ['/ops/timers', 'Timers', 'payment.expiry-due'],
+      ['/ops/projections', 'Projections', 'View of the order service'],
+      ['/ops/audit', 'Audit log', 'Service'],
+      [addressOf(letter), 'payment.confirmed', 'Stack trace'],
+    ] as const;
+    for (const [address, title, text] of pages) {
+      await goTo(page, address, title);
       await page.getByRole('main').getByText(text).first().waitFor();
-      await judgeBothLooks(page, address);
+      await judge(page, address);
     }
-    await page.goto(addressOf(letter));
     await page.getByRole('button', { name: 'Edit…' }).click();
     await page.getByRole('textbox', { name: 'Event' }).waitFor();
-    await judgeBothLooks(page, 'ops-dialog');
+    await judge(page, 'ops-dialog');
   });
 
   it('are refused to customers', async () => {

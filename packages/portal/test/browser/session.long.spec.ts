@@ -41,16 +41,19 @@ describe('A session in the portal', () => {
 
   it('is used by the API reference', async () => {
     const { page, url } = seen;
+    // The reference has thousands of elements, so a search of the whole page by role or text takes seconds.
+    const notice = page.locator('#needs-token');
+    const operation = page.locator('.opblock[id$="-listOrders"]');
     await page.goto('/docs');
-    await page.getByText('You are not signed in').waitFor();
-    await page.getByRole('link', { name: 'Sign in' }).click();
+    await expect(notice).toContainText('You are not signed in');
+    await notice.getByRole('link', { name: 'Sign in' }).click();
     await page.getByRole('button', { name: 'Continue as demo' }).click();
-    await page.getByText('List your orders').click();
+    await operation.getByText('List your orders').click();
     const answer = page.waitForResponse((response) => response.url().includes('/api/orders'));
-    await page.getByRole('button', { name: 'Execute' }).click();
+    await operation.getByRole('button', { name: 'Execute' }).click();
     // No optional parameter is sent.
     expect([(await answer).status(), (await answer).url()]).toEqual([200, `${url}/api/orders`]);
-    await expect(page.getByText('You are not signed in')).toBeHidden();
+    await expect(notice).toBeHidden();
   });
 
   it('can be used with the keyboard alone', async () => {

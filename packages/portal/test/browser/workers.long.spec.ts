@@ -2,8 +2,8 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { asShown, expect, skipWithoutBrowser, visit } from '../support/browser.js';
-import { judge, judgeBothLooks } from '../support/judge.js';
+import { asShown, expect, goTo, skipWithoutBrowser, visit } from '../support/browser.js';
+import { judge } from '../support/judge.js';
 import { createDatabase } from '../support/shop-database.js';
 
 const cwd = fileURLToPath(new URL('../../../../operations/', import.meta.url));
@@ -112,8 +112,8 @@ describe('The console for workers of a team', () => {
     const see = async (name: string, text: RegExp | string): Promise<void> => {
       await page.getByRole('main').getByText(text).first().waitFor();
       await expect(page.getByRole('main'), name).not.toContainText(/\borders?\b/i, asShown);
-      // The spec of the shop's pages judges the others.
-      if (['timers', 'schedules', 'jobs'].includes(name)) await judge(page, `workers-${name}`);
+      // The specs of the shop judge the other pages.
+      if (['schedules', 'jobs'].includes(name)) await judge(page, `workers-${name}`);
     };
 
     await page.goto('/ops/timers');
@@ -121,13 +121,13 @@ describe('The console for workers of a team', () => {
     await act(/survey/, 'Cancel…', 'Cancel timer');
     await page.getByText('Billing: 1 waiting').waitFor();
     await see('timers', 'trial.offer');
-    await page.goto('/ops/journeys/ada');
+    await goTo(page, '/ops/journeys/ada', 'Journey');
     await see('journey', /trial.reminder of .* fired/);
-    await page.goto('/ops/schedules');
+    await goTo(page, '/ops/schedules', 'Schedules');
     await act(/invoices/, 'Run now…', 'Run now');
     await page.getByText('Never').waitFor({ state: 'hidden' });
     await see('schedules', 'Europe/Berlin');
-    await page.goto('/ops/consumers');
+    await goTo(page, '/ops/consumers', 'Consumers');
     await act(/mail/, 'Pause…', 'Pause');
     await see('consumers', 'Ends in');
     await page.getByRole('link', { name: /convert/ }).click();
@@ -138,9 +138,9 @@ describe('The console for workers of a team', () => {
     await page.getByRole('link', { name: 'plan.pdf' }).waitFor({ state: 'hidden' });
     await act(/memo.pdf/, 'Cancel…', 'Cancel job');
     await page.getByRole('button', { name: 'Cancel…' }).waitFor({ state: 'hidden' });
-    await page.goto('/ops/queues');
+    await goTo(page, '/ops/queues', 'Queues');
     await see('queues', '1 postponed by a handler');
-    await page.goto('/ops');
+    await goTo(page, '/ops', 'Operations');
     await page.getByText('1 dead letter').waitFor();
     await see('overview', 'The consumer billing.mail is paused');
     await page.getByRole('link', { name: 'Open consumers' }).click();
@@ -149,7 +149,7 @@ describe('The console for workers of a team', () => {
     await page.getByLabel('Types').fill('trial.started');
     await page.getByRole('dialog').getByRole('button', { name: 'Replay' }).click();
     await see('replay', /finished: 1 of 1 events sent/);
-    await page.goto('/ops/audit');
+    await goTo(page, '/ops/audit', 'Audit log');
     await see('audit', 'Resumed a consumer');
     expect(complaints).toEqual([]);
   });
@@ -159,14 +159,14 @@ describe('The console for workers of a team', () => {
     const { page, complaints } = await visit(url);
     await page.goto('/ops/sagas');
     await page.getByRole('link', { name: 'bob' }).waitFor();
-    await judgeBothLooks(page, 'workers-sagas');
+    await judge(page, 'workers-sagas');
     await page.getByRole('button', { name: 'charging: 1' }).click();
     await page.getByRole('link', { name: 'bob' }).waitFor({ state: 'hidden' });
     await page.getByRole('link', { name: markup }).click();
     await page.getByRole('heading', { name: markup }).waitFor();
     await page.reload();
     await page.getByRole('region', { name: 'Waiting events' }).getByText('address.confirmed').waitFor();
-    await judgeBothLooks(page, 'workers-saga');
+    await judge(page, 'workers-saga');
     await page.getByRole('button', { name: 'Fail…' }).click();
     await page.getByRole('dialog').getByText('publishes seat.release').waitFor();
     await page.getByRole('button', { name: 'Fail saga' }).click();
@@ -181,7 +181,7 @@ describe('The console for workers of a team', () => {
     await page.goto('/ops');
     await page.getByRole('link', { name: 'Open lost events' }).click();
     await page.getByRole('heading', { name: /lacks 2 events/ }).waitFor();
-    await judgeBothLooks(page, 'workers-lost-events');
+    await judge(page, 'workers-lost-events');
 
     await page.getByRole('row', { name: /A-1/ }).getByRole('button', { name: 'Accept…' }).click();
     await page.getByRole('dialog').getByRole('button', { name: 'Accept' }).click();
@@ -189,7 +189,7 @@ describe('The console for workers of a team', () => {
     await page.getByRole('button', { name: 'Resend all…' }).click();
     await page.getByRole('dialog').getByRole('button', { name: 'Resend' }).click();
     await page.getByText('No lost events').waitFor();
-    await page.goto('/ops/audit');
+    await goTo(page, '/ops/audit', 'Audit log');
     await page.getByRole('row', { name: /Resent lost events.*1 event to billing.letters/ }).waitFor();
     expect(complaints).toEqual([]);
   });

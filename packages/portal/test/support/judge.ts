@@ -12,42 +12,41 @@ declare global {
 const axeSource = readFileSync(new URL(import.meta.resolve('axe-core/axe.min.js')), 'utf8');
 const rules = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'];
 
-/** Expects no accessibility violation and no horizontal scrolling. */
+/**
+ * Expects no accessibility violation and no horizontal scrolling, on the desktop and on the phone. A scan is expensive, so each page and
+ * dialog is judged in one test only, in the state that shows the most.
+ */
 export const judge = async (page: Page, name: string): Promise<void> => {
-  const view = `${name}, ${page.viewportSize()?.width} pixels wide`;
   if (!(await page.evaluate(() => 'axe' in window))) await page.evaluate(axeSource);
-  // While a list loads, its old rows are pale.
-  await expect(page.locator('[aria-busy=true]'), view).toHaveCount(0);
-  await expect.poll(() => findViolations(page), view).toEqual([]);
-  await expect
-    .poll(() => page.evaluate(() => document.documentElement.scrollWidth - window.innerWidth), view)
-    .toBeLessThanOrEqual(0);
-};
-
-/** Judges a page on the desktop and then on the phone, which is cheaper than reaching it twice. */
-export const judgeBothLooks = (page: Page, name: string): Promise<void> => inBothLooks(page, () => judge(page, name));
-
-/** Runs a check of a desktop page as it is, and again as the phone shows it. */
-export const inBothLooks = async (page: Page, check: () => Promise<void>): Promise<void> => {
-  await check();
-  await disableTransitions(page);
-  await changeLook(page, phone);
-  await check();
-  await changeLook(page, desktop);
-};
-
-/** With transitions, even short ones, a new colour needs many frames to reach the elements that inherit it. */
-const disableTransitions = (page: Page): Promise<void> =>
-  page.evaluate(() => {
-    const sheet = new CSSStyleSheet();
-    sheet.replaceSync('*, *::before, *::after { transition-property: none !important }');
-    document.adoptedStyleSheets.push(sheet);
+  await inBothLooks(page, async ({ screen }) => {
+    const view = `${name} on the ${screen}`;
+    // While a list loads, its old rows are pale.
+    await expect(page.locator('[aria-busy=true]'), view).toHaveCount(0);
+    await expect.poll(() => findViolations(page), view).toEqual([]);
+    await expectNoOverflow(page, view);
   });
+};
+
+/** Expects no horizontal scrolling. This is cheap, so it also suits further states of a page, such as those with long texts. */
+export const expectNoOverflow = (page: Page, name: string): Promise<void> =>
+  expect.poll(() => page.evaluate(() => document.documentElement.scrollWidth - window.innerWidth), name).toBeLessThanOrEqual(0);
+
+/** Runs a check of a page as it is and again in the other look, which is cheaper than reaching the page twice. */
+export const inBothLooks = async (page: Page, check: (look: Look) => Promise<void>): Promise<void> => {
+  const [own, other] = page.viewportSize()?.width === phone.viewport.width ? [phone, desktop] : [desktop, phone];
+  await page.evaluate(() => window.scrollTo(0, 0));
+  await check(own);
+  await changeLook(page, other);
+  await check(other);
+  await changeLook(page, own);
+};
 
 const changeLook = async (page: Page, { viewport, colorScheme }: Look): Promise<void> => {
   await page.setViewportSize(viewport);
   await page.emulateMedia({ colorScheme });
-  await expect(page.locator('html')).toHaveAttribute('data-mantine-color-scheme', colorScheme);
+  // The simulated payment page does not use Mantine, so it never has this attribute.
+  const oldScheme = colorScheme === 'dark' ? 'light' : 'dark';
+  await expect(page.locator('html')).not.toHaveAttribute('data-mantine-color-scheme', oldScheme);
   await page.evaluate(() => window.scrollTo(0, 0));
 };
 

@@ -1,5 +1,5 @@
 import type { OrderResponse } from '@ordermill/contracts';
-import { expect, signIn, skipWithoutBrowser, visit } from '../../support/browser.js';
+import { expect, goTo, signIn, skipWithoutBrowser, visit } from '../../support/browser.js';
 import { customerOf } from '../../support/customer.js';
 import { judge } from '../../support/judge.js';
 import { openShop, type Shop } from '../../support/shop.js';
@@ -26,7 +26,6 @@ describe('An order that waits for approvals', () => {
     await page.getByText('The shop is checking this order before it is sent.').waitFor();
     await page.getByText('Inventory check started').waitFor();
     await expect(page.getByText('disputed')).toHaveCount(0);
-    await judge(page, 'approval-customer');
     expect(complaints).toEqual([]);
   });
 
@@ -40,7 +39,6 @@ describe('An order that waits for approvals', () => {
       .filter({ hasText: 'Rejected by the inventory check' })
       .getByText('<b>UNI_CORN-1</b> is sold out')
       .waitFor();
-    await judge(page, 'approval-rejected');
     expect(complaints).toEqual([]);
   });
 
@@ -51,9 +49,8 @@ describe('An order that waits for approvals', () => {
     await panel(page, 'On hold').getByText('New orders are waiting for approval.').waitFor();
     await queryService('order', `update orders set created_at = created_at - interval '11 minutes' where id = $1`, [order.id]);
     await panel(page, 'On hold').getByText('Waiting for the approval of fraud and inventory').waitFor();
-    await judge(page, 'approval-today');
 
-    await page.goto('/ops');
+    await goTo(page, '/ops', 'Operations');
     await page.getByText('An order waits for an approval').waitFor();
     await page.getByRole('link', { name: 'Open order' }).click();
     await startAction(page, 'Hold…');
@@ -62,7 +59,6 @@ describe('An order that waits for approvals', () => {
     await page.getByText('It can be sent after the approval of fraud and inventory.').waitFor();
     await confirm(page, 'Release order');
     await page.getByRole('status', { name: 'Status' }).getByText('Being checked').waitFor();
-    await judge(page, 'approval-order');
     await startAction(page, 'Skip approvals…');
     await judge(page, 'approval-skip');
     await confirm(page, 'Skip approvals');

@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { HeldSubjectResponse, SystemProblem } from '@ordermill/contracts';
 import { until } from '@ordermill/testbed';
-import { expect, signIn, skipWithoutBrowser, type Visit, visit } from '../../support/browser.js';
+import { expect, goTo, signIn, skipWithoutBrowser, type Visit, visit } from '../../support/browser.js';
 import { apiOf, customerOf } from '../../support/customer.js';
 import { judge } from '../../support/judge.js';
 import { openShop, type Shop } from '../../support/shop.js';
@@ -52,10 +52,9 @@ describe('What needs an operator in a shop without a broker', () => {
     const { page } = seen;
     await signIn(page, 'admin', '/ops');
     await page.getByRole('row', { name: 'Webhook › deliveries Running 1' }).waitFor();
-    await judge(page, 'ops-held-overview');
     await page.getByRole('link', { name: 'Open held subjects' }).click();
     await page.getByRole('row', { name: /4 order.created .*answered 503/ }).waitFor();
-    await judge(page, 'ops-held');
+    await judge(page, 'ops-consumers');
     await page.getByRole('link', { name: 'Open dead letter' }).click();
     await page.reload();
     status = 204;
@@ -83,11 +82,11 @@ describe('What needs an operator in a shop without a broker', () => {
     await page.getByRole('link', { name: 'Open refused events' }).click();
     const row = page.getByRole('row', { name: /order.delivered .*a queue is full/ });
     await row.waitFor();
-    await judge(page, 'ops-refused');
+    await judge(page, 'ops-queues');
     await row.getByRole('button', { name: 'Discard…' }).click();
     await page.getByRole('dialog').getByRole('button', { name: 'Discard' }).click();
     await page.getByRole('dialog').waitFor({ state: 'hidden' });
-    await page.goto('/ops/audit');
+    await goTo(page, '/ops/audit', 'Audit log');
     await page.getByText('Discarded a refused event').waitFor();
   });
 
@@ -104,7 +103,6 @@ describe('What needs an operator in a shop without a broker', () => {
     const { page } = seen;
     await signIn(page, 'admin', '/ops');
     await page.getByText('2 payment cases').waitFor();
-    await judge(page, 'ops-payments');
     await page.getByRole('link', { name: 'Open Today' }).click();
     await page.getByRole('region', { name: 'Open refunds' }).locator(`a[href$="/orders/${id}"]`).waitFor();
     const { data } = await apiOf(shop.url, 'thisisanadmintoken').call<{ data: SystemProblem[] }>('/api/ops/problems');

@@ -1,6 +1,6 @@
 import { desktop, expect, phone, signIn, skipWithoutBrowser, visit } from '../../support/browser.js';
 import { customerOf } from '../../support/customer.js';
-import { judge } from '../../support/judge.js';
+import { expectNoOverflow } from '../../support/judge.js';
 import { openShop, type Shop } from '../../support/shop.js';
 
 const SHOP_NAME = 'Mill Lane <Tea> and Coffee Merchants of Leeds, Bradford and the West Riding';
@@ -31,7 +31,7 @@ describe('A shop with its own name and links', () => {
       await invoice.waitFor();
       await page.getByRole('banner').getByRole('link', { name: SHOP_NAME }).waitFor();
       await page.waitForFunction((name) => document.title.endsWith(` · ${name}`), SHOP_NAME);
-      await judge(page, `own-links-${account}`);
+      await expectNoOverflow(page, `own-links-${account}`);
 
       await page.getByRole('button', { name: `Account of ${account}` }).click();
       await page.getByRole('menuitem', { name: 'Help' }).waitFor();

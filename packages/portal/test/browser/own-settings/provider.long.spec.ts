@@ -1,5 +1,5 @@
 import type { Page } from 'playwright-core';
-import { expect, skipWithoutBrowser, type Visit, visit } from '../../support/browser.js';
+import { expect, goTo, skipWithoutBrowser, type Visit, visit } from '../../support/browser.js';
 import { startIdentityProvider } from '../../support/identity-provider.js';
 import { openShop, type Shop } from '../../support/shop.js';
 
@@ -50,7 +50,7 @@ describe('Signing in to the portal at an OpenID provider', () => {
     expect(complaints).toEqual([]);
   });
 
-  it('is needed again after the session ends, then returns to the page', async () => {
+  it('is needed again after the session ends, and also ends at the provider with a sign-out', async () => {
     const { page } = seen;
     await signIn(page, '/profile');
     await page.getByText('Live', { exact: true }).waitFor(); // no request is pending
@@ -61,11 +61,8 @@ describe('Signing in to the portal at an OpenID provider', () => {
     await begin(page); // the session at the provider is still open
     await page.getByRole('button', { name: 'Account of Name of ann' }).waitFor();
     await expect(page).toHaveURL('/vouchers');
-  });
 
-  it('also ends at the provider with a sign-out', async () => {
-    const { page } = seen;
-    await signIn(page, '/profile');
+    await goTo(page, '/profile', 'Profile');
     await page.getByRole('main').getByRole('button', { name: 'Sign out' }).click();
     await page.waitForURL(`${provider.issuer}/session/end**`);
     await page.getByRole('button', { name: 'Yes, sign me out' }).click();
