@@ -26,6 +26,9 @@ export const env = {
 export const shell = async (command: string, cwd: string): Promise<string> =>
   (await promisify(execFile)('sh', ['-ec', command], { cwd, env: { ...process.env, ...env } })).stdout.trim();
 
+/** The error of a command that should fail, as text. */
+export const failureOf = (command: Promise<unknown>): Promise<string> => command.then(() => 'it succeeded', String);
+
 /** Makes a Git repository of the files as they are, committed or not. Returns its path. */
 export const commitFiles = async (directory: string): Promise<string> => {
   const git = `git --git-dir='${directory}/source.git' --work-tree=. -c user.name=Test -c user.email=test@example.org`;
