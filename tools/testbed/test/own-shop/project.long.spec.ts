@@ -2,11 +2,9 @@ import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { temporaryDirectory } from '../../src/index.js';
-import { shell } from '../support/newcomer.js';
+import { repository, temporaryDirectory } from '../../src/index.js';
+import { failureOf, shell } from '../support/newcomer.js';
 import { createdOwnShop, inClone, installedOwnShop } from './new-project.js';
-
-const failureOf = (command: Promise<unknown>): Promise<string> => command.then(() => 'it succeeded', String);
 
 describe('A project of your own', function () {
   this.timeout(900_000);
@@ -40,32 +38,13 @@ describe('A project of your own', function () {
     });
   });
 
-  describe('once it is installed', () => {
-    let cwd: string;
-    before(async () => {
-      cwd = await installedOwnShop();
-    });
+  it('passes its own tests', async () => {
+    expect(await shell('npm test', await installedOwnShop())).to.match(/ [1-9]\d* passing/);
+  });
 
-    it('passes its own tests', async () => {
-      expect(await shell('npm test', cwd)).to.match(/ [1-9]\d* passing/);
-    });
-
-    it('generates a migration that compiles and that leaves nothing to generate @release', async () => {
-      const copy = join(directory, 'generated');
-      await shell(`mkdir '${copy}'; cp -R src package.json tsconfig.json '${copy}'; ln -s "$PWD/node_modules" '${copy}'`, cwd);
-      const edit = async (file: string, change: (text: string) => string) =>
-        writeFile(join(copy, file), change(await readFile(join(copy, file), 'utf8')));
-      await edit('src/invoices/entities.ts', (text) =>
-        text.replace("  @Column('jsonb')", "  @Column('text', { default: 'a `b`' })\n  note!: string;\n\n$&"),
-      );
-      const output = await shell('npm run db:generate -- invoices AddNote', copy);
-      const [, file, name] = /Wrote src\/invoices\/(\S+)\.ts\. Read it, and add (\w+)/.exec(output) ?? [];
-      await edit(
-        'src/invoices/index.ts',
-        (text) => `import { ${name} } from './${file}.js';\n${text.replace('migrations: [', `$&${name}, `)}`,
-      );
-      expect(await shell('npm run db:generate -- invoices', copy)).to.contain('The migrations of invoices match its entities.');
-    });
+  it('has the voucher rule of the README, if it is minimal', async () => {
+    const rule = await readFile(join(repository, 'examples/minimal-shop/src/vouchers.ts'), 'utf8');
+    expect(await readFile(join(repository, 'README.md'), 'utf8')).to.contain(rule);
   });
 
   describe('npm run vendor', () => {

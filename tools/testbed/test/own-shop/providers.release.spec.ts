@@ -2,19 +2,11 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect } from 'chai';
-import { type Browser, chromium, type Page } from 'playwright-core';
-import {
-  eventually,
-  freePort,
-  programOrSkip,
-  repository,
-  requireProgram,
-  ShellCommand,
-  temporaryDirectory,
-} from '../../src/index.js';
+import type { Browser, Page } from 'playwright-core';
+import { eventually, freePort, programOrSkip, repository, ShellCommand, temporaryDirectory } from '../../src/index.js';
 import { env as newcomer } from '../support/newcomer.js';
 import { installedOwnShop } from './new-project.js';
-import { clientOf } from './shop-client.js';
+import { clientOf, launchBrowser } from './shop-client.js';
 
 type Settings = Readonly<Record<string, string>>;
 
@@ -67,10 +59,7 @@ describe('A shop of your own that began with Paywell, and then got a Stripe key'
     const fakes = await loadFakes(cwd);
     paywell = await fakes.startFakePaywell({ shopUrl: `http://127.0.0.1:${port}` });
     stripe = await fakes.FakeStripe.listen();
-    browser = await chromium.launch({
-      executablePath: requireProgram('chromium'),
-      args: ['--disable-gpu', '--disable-background-networking'],
-    });
+    browser = await launchBrowser();
     closers.push(() => Promise.all([browser.close(), paywell.close(), stripe.close()]));
 
     // The project chooses PAYMENT_GATEWAY itself.

@@ -1,6 +1,10 @@
 import type { OrderResponse, PaymentResponse } from '@ordermill/contracts';
 import { expect } from 'chai';
-import { eventually } from '../../src/index.js';
+import { chromium } from 'playwright-core';
+import { eventually, requireProgram } from '../../src/index.js';
+
+export const launchBrowser = () =>
+  chromium.launch({ executablePath: requireProgram('chromium'), args: ['--disable-gpu', '--disable-background-networking'] });
 
 /** A customer and an admin of the example shop. */
 export const clientOf = (port: number) => {
