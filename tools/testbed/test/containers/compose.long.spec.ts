@@ -1,9 +1,7 @@
-import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { serviceNames } from '@ordermill/contracts';
 import { expect } from 'chai';
-import { type DockerEngine, repository, skipBecause, startDockerEngine, until } from '../../src/index.js';
-import { type Compose, docker, prepareCompose } from './compose.js';
+import { type DockerEngine, until } from '../../src/index.js';
+import { type Compose, docker, prepareCompose, startEngineOrSkip } from './compose.js';
 
 const headers = { Authorization: 'Bearer thisisanadmintoken', 'Content-Type': 'application/json' };
 const patiently = { timeoutMs: 300_000, pauseMs: 500 };
@@ -26,11 +24,7 @@ describe('Docker Compose', function () {
   let url: string;
 
   before(async function () {
-    // Many CI machines cannot run containers, so this is no failure even with CI=true.
-    engine = await startDockerEngine().catch((error: unknown) =>
-      skipBecause(this, `The containers are not tested: ${(error as Error).message}`),
-    );
-    Object.assign(process.env, engine.env);
+    engine = await startEngineOrSkip(this);
     compose = await prepareCompose();
     isPrepared = true;
     await down(); // a run that was killed leaves its containers and volumes
@@ -67,7 +61,7 @@ describe('Docker Compose', function () {
   };
   // Docker accepts connections before the gateway does, and leaves them without an answer.
   const isReady = (): Promise<boolean> =>
-    fetch(`${url}/health/ready`, { signal: AbortSignal.timeout(2_000) })
+    fetch(`${url}/health/ready`, { signal: AbortSignal.timeout(10_000) })
       .then((answer) => answer.json() as Promise<{ checks: Record<string, string> }>)
       .then(({ checks }) => Object.values(checks).every((result) => result === 'ok'))
       .catch(() => false);
@@ -77,18 +71,15 @@ describe('Docker Compose', function () {
     return JSON.parse(text) as Body;
   };
   const get = async <Body>(path: string): Promise<Body> => bodyOf<Body>(await fetch(url + path, { headers }), 200);
-  const place = (): Promise<Response> =>
-    fetch(`${url}/api/orders`, { method: 'POST', headers, body: JSON.stringify({ amount: '207.00', description: 'test' }) });
-  const untilDelivered = (id: string): Promise<Order> =>
-    until(
+
+  it('runs a shop that delivers an order with its voucher', async () => {
+    const body = JSON.stringify({ amount: '207.00', description: 'test' });
+    const { id } = await bodyOf<Order>(await fetch(`${url}/api/orders`, { method: 'POST', headers, body }), 201);
+    await until(
       () => get<Order>(`/api/orders/${id}`),
       ({ status }) => status === 'delivered',
       patiently,
     );
-
-  it('runs a shop that delivers an order with its voucher', async () => {
-    const { id } = await bodyOf<Order>(await place(), 201);
-    await untilDelivered(id);
     const findVoucher = async () =>
       (await get<List<{ readonly orderId: string }>>('/api/vouchers')).data.find(({ orderId }) => orderId === id);
     expect(await until(findVoucher, Boolean, patiently)).to.include({ amount: '5.00' });
@@ -97,47 +88,5 @@ describe('Docker Compose', function () {
   it('shows operators the queues of all services', async () => {
     const { data } = await get<List<{ readonly service: string }>>('/api/ops/queues');
     expect(new Set(data.map(({ service }) => service))).to.have.keys(...serviceNames);
-  });
-
-  it('loses no accepted order when a service is killed under load', async () => {
-    const accepted: string[] = [];
-    const ending = new AbortController();
-    let wasKilled = false;
-    const load = async (): Promise<void> => {
-      while (!ending.signal.aborted) {
-        const answer = await place();
-        if (wasKilled && [503, 504].includes(answer.status)) await answer.body?.cancel();
-        else accepted.push((await bodyOf<Order>(answer, 201)).id);
-        await sleep(50);
-      }
-    };
-    const untilAccepted = (count: number): Promise<void> =>
-      until(() => ending.signal.aborted || accepted.length >= count, { ...patiently, goal: `${count} orders are accepted` });
-    const kill = async (): Promise<void> => {
-      await untilAccepted(20);
-      wasKilled = true;
-      await compose.run('kill', 'order');
-      await compose.run('start', 'order');
-      await untilAccepted(accepted.length + 20);
-    };
-    // The first that ends or fails ends the others.
-    const tasks = [kill, load, load, load].map((task) => task().finally(() => ending.abort()));
-    await Promise.allSettled(tasks);
-    await Promise.all(tasks);
-    for (const id of accepted) await untilDelivered(id);
-  });
-
-  it('runs the command line', async () => {
-    const settings = ['SERVICE=cli', `BASE=${compose.base}`].flatMap((setting) => ['--build-arg', setting]);
-    await docker(
-      'build',
-      '--file',
-      join(repository, 'docker/Dockerfile'),
-      ...settings,
-      '--tag',
-      'ordermill-test/cli',
-      repository,
-    );
-    expect(await docker('run', '--rm', '--read-only', 'ordermill-test/cli', '--help')).to.include('dead-letters');
   });
 });

@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { parse } from 'yaml';
 import { baseImages as images, provideBaseImages } from '../../src/base-images.js';
 import { outputOf, succeeds } from '../../src/commands.js';
-import { repository } from '../../src/index.js';
+import { type DockerEngine, repository, skipBecause, startDockerEngine } from '../../src/index.js';
 
 const composeFile = join(repository, 'docker/compose.yaml');
 const overrideFile = join(repository, '.artifacts/compose.override.json');
@@ -15,11 +15,18 @@ const run = (command: string, ...args: readonly string[]): Promise<string> =>
 
 export const docker = (...args: readonly string[]): Promise<string> => run('docker', ...args);
 
+/** Lets this process use an engine. Many CI machines cannot run containers, so the test is skipped without one, even with CI=true. */
+export const startEngineOrSkip = async (test: Mocha.Context): Promise<DockerEngine> => {
+  const engine = await startDockerEngine().catch((error: unknown) =>
+    skipBecause(test, `The containers are not tested: ${(error as Error).message}`),
+  );
+  Object.assign(process.env, engine.env);
+  return engine;
+};
+
 export interface Compose {
   /** Runs Docker Compose on docker/compose.yaml. */
   readonly run: (...args: readonly string[]) => Promise<string>;
-  /** The image for the argument BASE of the Dockerfile. */
-  readonly base: string;
 }
 
 /** Gets the base images. Compose is a plugin or, on Debian 12, a program. */
@@ -42,7 +49,6 @@ export const prepareCompose = async (): Promise<Compose> => {
   const options = ['--project-name', 'ordermill-test', '--file', composeFile, '--file', overrideFile, '--env-file', envFile];
   const hasPlugin = await succeeds(docker('compose', 'version'));
   return {
-    base,
     run: (...args) => (hasPlugin ? docker('compose', ...options, ...args) : run('docker-compose', ...options, ...args)),
   };
 };
