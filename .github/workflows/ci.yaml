@@ -53,19 +53,22 @@ jobs:
           path: .artifacts/tests
           include-hidden-files: true
 
-  # test:release without the step layouts, which takes too long, and without the cluster.
-  # The cluster test has only been run with cgroup v1, which hosted runners do not have.
+  # test:release without the cluster test, which has only been run with cgroup v1, which hosted runners do not have.
   versions:
     if: github.event_name != 'pull_request'
     runs-on: ubuntu-24.04
     timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        step: [release, layouts, versions]
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
           node-version: 20
       - uses: mamba-org/setup-micromamba@v2
-      - run: npm test -- release versions
+      - run: npm test -- ${{ matrix.step }}
 
   publish:
     if: startsWith(github.ref, 'refs/tags/v')

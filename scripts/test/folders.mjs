@@ -27,7 +27,6 @@ export const needsOfFolders = {
   'standalone/services': { isHeavy: true, layout: 'shared' },
   'standalone/status': { isHeavy: true, layout: 'shared' },
   'standalone/webhooks': { layout: 'shared' },
-  'testbed/checkout': { usesBrowser: true },
   'testbed/containers': { isHeavy: true, usesContainers: true },
   'testbed/deployments': { isHeavy: true },
   'testbed/own-shop': { usesBrowser: true },

@@ -52,7 +52,9 @@ describe('The steps of the tests', () => {
 
   it('know each job that opens a browser, so that none runs beside containers', () => {
     const others = jobsOf('int', 'e2e', 'long', 'release').filter(({ usesBrowser }) => !usesBrowser);
-    const unknown = others.flatMap(({ files }) => files).filter((file) => readFileSync(file, 'utf8').includes('playwright'));
+    const unknown = others
+      .flatMap(({ files }) => files)
+      .filter((file) => /playwright|chromium/i.test(readFileSync(file, 'utf8')));
     expect(unknown).to.deep.equal([]);
   });
 
