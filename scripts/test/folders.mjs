@@ -18,6 +18,7 @@ export const needsOfFolders = {
   bench: { isHeavy: true },
   chaos: { isHeavy: true },
   'chaos/library': { isHeavy: true },
+  'chaos/releases': { isHeavy: true },
   'payment-core/module': { usesBrowser: true },
   'portal/back-office': { usesBrowser: true, layout: 'shared' },
   'portal/browser': { usesBrowser: true, layout: 'separate' },
