@@ -9,22 +9,14 @@ trap 'rm -rf "$directory"' EXIT
 cd "$directory"
 
 if ! docker image inspect ordermill-debian >/dev/null 2>&1; then
-  # The packages are only unpacked, because their install scripts would take most of the time. The lines below do what is needed of those.
-  tools=base-files,bash,coreutils,dash,findutils,grep,hostname,libc-bin,mawk,sed,util-linux
-  mmdebstrap --variant=extract --include=$tools,postgresql,rabbitmq-server trixie root </dev/null >mmdebstrap.log 2>&1 ||
-    { tail mmdebstrap.log >&2; exit 1; }
-  # The chart knows the user of each server as 999.
-  printf '%s\n' root:x:0:0::/root:/bin/sh postgres:x:999:999::/var/lib/postgresql:/bin/sh rabbitmq:x:999:999::/var/lib/rabbitmq:/bin/sh >root/etc/passwd
-  printf '%s\n' root:x:0: postgres:x:999: rabbitmq:x:999: >root/etc/group
-  ln -s mawk root/usr/bin/awk
-  cp root/usr/share/libc-bin/nsswitch.conf root/etc
-  mkdir -p root/etc/rabbitmq root/var/log/rabbitmq
-  chown -R 999:999 root/var/lib/postgresql root/etc/rabbitmq root/var/lib/rabbitmq root/var/log/rabbitmq
-  # Through a file, so that an interrupted run leaves no incomplete image. It leaves out manuals, translations and PostgreSQL's large JIT compiler.
-  printf '%s\n' ./usr/share/doc ./usr/share/locale ./usr/share/man 'libLLVM*' 'libz3.*' 'llvmjit*' bitcode >unused
-  tar --create --file debian.tar --numeric-owner --exclude-from unused --directory root .
+  # To save time, dpkg does not wait for the disk, and leaves out manuals, translations and PostgreSQL's large JIT compiler.
+  echo force-unsafe-io >dpkg.cfg
+  printf 'path-exclude=%s\n' '/usr/share/doc/*' '/usr/share/locale/*' '*/libLLVM*' '*/libz3.*' '*/llvmjit*' '*/bitcode/*' >>dpkg.cfg
+  # Through a file, so that an interrupted run leaves no incomplete image.
+  mmdebstrap --variant=minbase --dpkgopt=dpkg.cfg --include=ca-certificates,postgresql,rabbitmq-server \
+    trixie debian.tar </dev/null >mmdebstrap.log 2>&1 || { tail mmdebstrap.log >&2; exit 1; }
   docker import debian.tar ordermill-debian >/dev/null
-  rm -r root debian.tar
+  rm debian.tar
 fi
 
 cp "$(command -v node)" node
@@ -39,7 +31,7 @@ RUN for name in npm npx; do ln -s ../lib/node_modules/npm/bin/$name-cli.js /usr/
 ENV NODE_EXTRA_CA_CERTS=/etc/ssl/certs/ca-certificates.crt
 DOCKERFILE
 
-# Compose starts the servers as root, so their entrypoints change to the server's user. The chart starts them as that user.
+# Compose starts the servers as root, so their entrypoints change to the server's user. The chart starts them as that user, which it knows as 999.
 cat >postgres.sh <<'SCRIPT'
 #!/bin/sh
 set -eu
@@ -72,15 +64,16 @@ exec "$@"
 SCRIPT
 chmod 755 postgres.sh rabbitmq.sh
 
-# Usage: server_image IMAGE USER COMMAND STOP_SIGNAL
+# Usage: server_image IMAGE USER FOLDERS COMMAND STOP_SIGNAL
 server_image() {
   docker build --quiet --tag "$prefix$1" --file - . <<DOCKERFILE
 FROM ordermill-debian
+RUN groupmod --non-unique --gid 999 $2 && usermod --non-unique --uid 999 $2 && chown -R 999:999 $3
 COPY $2.sh /usr/local/bin/docker-entrypoint.sh
 ENTRYPOINT ["docker-entrypoint.sh"]
-CMD ["$3"]
-STOPSIGNAL $4
+CMD ["$4"]
+STOPSIGNAL $5
 DOCKERFILE
 }
-server_image postgres:18 postgres postgres SIGINT
-server_image rabbitmq:4 rabbitmq rabbitmq-server SIGTERM
+server_image postgres:18 postgres /var/lib/postgresql postgres SIGINT
+server_image rabbitmq:4 rabbitmq '/etc/rabbitmq /var/lib/rabbitmq /var/log/rabbitmq' rabbitmq-server SIGTERM
