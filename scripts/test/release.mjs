@@ -1,12 +1,15 @@
 // @ts-check
-// The tests before a release. They take long, so a step that fails does not stop the others.
+// The tests before a release. They take long, so a step that fails does not stop the others. Arguments go to the cluster test.
 import { root } from '../shared/checkout.mjs';
 import { onInterrupt, run } from '../shared/processes.mjs';
 
 /** Each step stops its servers or its cluster first. */
 const STOP_MS = 60_000;
 
-const steps = [['scripts/test/main.mjs', 'release', 'layouts', 'versions'], ['scripts/run/cluster.mjs']];
+const steps = [
+  ['scripts/test/main.mjs', 'release', 'layouts', 'versions'],
+  ['scripts/run/cluster.mjs', ...process.argv.slice(2)],
+];
 
 onInterrupt(130, { graceMs: STOP_MS });
 const failed = [];
