@@ -9,7 +9,7 @@ describe('The programs, without containers', () => {
     await call('/api/orders', 421, undefined, 'foreign.example:8000');
   });
 
-  it('deliver an order with those of the trial chart behind a forwarded port', async function () {
+  it('deliver an order with the settings of the trial chart behind a forwarded port', async function () {
     await expectShop(await trialChart(this), 'http://localhost:8000');
   });
 });

@@ -10,7 +10,7 @@ import { brokerClient, Ledger } from '../../fuzz/support/deliveries.js';
 import { messages } from '../../fuzz/support/messages.js';
 import { generate, seed } from '../../fuzz/support/seed.js';
 
-/** The reason of RabbitMQ if it dead-lettered the message itself, otherwise that of the service. */
+/** RabbitMQ's reason if it dead-lettered the message itself, and otherwise the service's reason. */
 const reasonOf = ({ properties: { headers } }: ConsumeMessage): unknown =>
   headers?.['x-death']?.[0]?.reason ?? headers?.['x-ordermill-reason'];
 
