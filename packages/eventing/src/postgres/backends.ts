@@ -23,10 +23,14 @@ export const addTag = (tag: string, { name, text, values = [] }: Statement): Sta
 const isWanted = `state <> 'idle' and pid <> pg_backend_pid()
   and (strpos(query, $1::text) > 0 or (backend_xid::text::bigint = $2::text::bigint % 4294967296 and pid = $3::text::integer))`;
 const isRunning = `(state = 'active' and wait_event_type is distinct from 'Client')`;
+const isOnlyRollback = `(query ilike 'rollback%' and strpos(query, ';') = 0)`;
 
-/** Returns a row if a statement was running. */
+/**
+ * Returns a row if a statement was cancelled. The client sends its ROLLBACK at the same time, and this lets it finish, because a client must close
+ * a connection that cannot roll back.
+ */
 export const cancelBackend = ({ tag, xid, pid }: Backend): Statement => ({
-  text: `select pg_cancel_backend(pid) as ended from pg_catalog.pg_stat_activity where ${isWanted} and ${isRunning}`,
+  text: `select pg_cancel_backend(pid) as ended from pg_catalog.pg_stat_activity where ${isWanted} and ${isRunning} and not ${isOnlyRollback}`,
   values: [tag, xid, pid],
 });
 
