@@ -23,11 +23,12 @@ export const addTag = (tag: string, { name, text, values = [] }: Statement): Sta
 const isWanted = `state <> 'idle' and pid <> pg_backend_pid()
   and (strpos(query, $1::text) > 0 or (backend_xid::text::bigint = $2::text::bigint % 4294967296 and pid = $3::text::integer))`;
 const isRunning = `(state = 'active' and wait_event_type is distinct from 'Client')`;
+/** After a semicolon, another statement may follow. */
 const isOnlyRollback = `(query ilike 'rollback%' and strpos(query, ';') = 0)`;
 
 /**
- * Returns a row if a statement was cancelled. The client sends its ROLLBACK at the same time, and this lets it finish, because a client must close
- * a connection that cannot roll back.
+ * Cancels the transaction's running statement, and returns a row if it did. It spares a ROLLBACK, which the client may be sending just now,
+ * because a client closes a connection that fails to roll back.
  */
 export const cancelBackend = ({ tag, xid, pid }: Backend): Statement => ({
   text: `select pg_cancel_backend(pid) as ended from pg_catalog.pg_stat_activity where ${isWanted} and ${isRunning} and not ${isOnlyRollback}`,

@@ -219,7 +219,7 @@ export class Transactions<Tx> {
     return limit && new Error(`${ran}: ${limit.name} is ${limit.setting} ms`, { cause });
   }
 
-  /** Cancels the running statement, and ends a transaction that then does not roll back. Resolves with whether a statement was running. */
+  /** Cancels the running statement unless it is a rollback, and ends a transaction that stays open. Resolves with whether it cancelled one. */
   private async end(transaction: WatchedTransaction<Tx>, attempt: Attempt): Promise<boolean> {
     try {
       const cancelled = transaction.phase === 'commit' ? [] : await this.database.query(cancelBackend(transaction.backend));
