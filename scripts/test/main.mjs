@@ -95,7 +95,7 @@ const readArguments = () => {
   }
 };
 
-/** In a whole run, `check` and `long` include further steps. */
+/** Unless files or --grep narrow the run, `check` and `long` include further steps. */
 const includedSteps = { check: ['format', 'lint', 'boundaries', 'types'], long: ['properties', 'knip'] };
 
 /** @type {(text: string) => { part: number, parts: number }} */
@@ -107,7 +107,7 @@ const parseShard = (text) => {
   return { part, parts };
 };
 
-/** A spec that is named runs even if the steps leave out its level, as `test:long` does for quick specs. */
+/** A spec that is named always runs, even a unit spec that is passed to `test:long`. */
 const listJobs = (names, paths, selection) => {
   const jobs = names.flatMap((name) => tools[name] ?? specJobs(name, selection));
   const specs = selection.specs.filter(

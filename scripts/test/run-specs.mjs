@@ -29,7 +29,8 @@ const sharedBroker = async (server) => {
 
 /**
  * Each test of the library has a namespace of its own, so it can use any broker, even a developer's. The shop's queues have fixed names and
- * its tests delete them, so they get only a broker that this run has started. Only one job may use those queues there, and the others start their own.
+ * its tests delete them, so they get only a broker that this run has started. Every e2e job gets that broker, so only one e2e folder may use the
+ * shop's queues there.
  */
 const brokerFor = async ({ level, folder, hasOtherVersions, needsBroker }, server) => {
   const isLibrary = folder.split('/')[0] === 'eventing';

@@ -17,7 +17,7 @@ const belongsTo = (step, spec) => {
   const level = levelOf(spec);
   if (step === 'properties') return level === 'unit' && readFileSync(spec, 'utf8').includes('propertyRuns(');
   if (step === 'layouts') return (level === 'e2e' || level === 'long') && needsOfFolders[folderOf(spec)]?.layout !== undefined;
-  // The permissions of RabbitMQ's accounts differ between its versions.
+  // Besides the library's specs, the console's `administered` spec is repeated, because RabbitMQ's permissions differ between its versions.
   const dependsOnVersions = folderOf(spec).split('/')[0] === 'eventing' || spec.includes(`${sep}administered.`);
   if (step === 'versions') return level !== 'release' && dependsOnVersions;
   return level === step;
@@ -62,7 +62,7 @@ const byFolder = (a, b) => dirname(a).localeCompare(dirname(b), 'en') || a.local
 export const specJobs = (step, { specs, grep, isNarrowed }) => {
   const chosen = specs.filter((spec) => belongsTo(step, spec)).toSorted(byFolder);
   const folders = [...new Set(chosen.map((spec) => groupOf(step, spec)))];
-  // A narrowed run may need no broker, so its jobs start one on demand. Most jobs of the library do need one.
+  // The jobs of a small run start a broker only if they need one. From three jobs of the library on, one shared broker is cheaper.
   const libraryJobs = folders.filter((folder) => folder.startsWith('eventing/'));
   const needsBroker = !isNarrowed || (grep === undefined && libraryJobs.length > 2);
   return folders.map((folder) => {
