@@ -1,4 +1,5 @@
 import { diag, DiagLogLevel } from '@opentelemetry/api';
+import { isTracing } from '@ordermill/eventing/internal';
 import type { Logger } from 'pino';
 import { z } from 'zod';
 import { type Environment, readEnvironment } from './environment.js';
@@ -14,24 +15,40 @@ const protocolSettings = z.object({
     .default('http/protobuf'),
 });
 
+type Protocol = z.output<typeof protocolSettings>['OTEL_EXPORTER_OTLP_PROTOCOL'];
+type StopTracing = () => Promise<void>;
+
+const nothingToStop: StopTracing = () => Promise.resolve();
+
 /**
- * Exports traces if OTEL_EXPORTER_OTLP_ENDPOINT is set. The SDK reads its other variables itself, such as OTEL_TRACES_SAMPLER. The
- * `service` of the log is the name of the service, unless OTEL_SERVICE_NAME is set. The returned function exports the remaining spans.
+ * Exports traces if OTEL_EXPORTER_OTLP_ENDPOINT is set, unless the application has started an SDK of its own, which then gets our spans. The SDK
+ * reads its other variables itself, such as OTEL_TRACES_SAMPLER. The `service` of the log is the name of the service, unless OTEL_SERVICE_NAME is
+ * set. The returned function exports the remaining spans.
  */
-export const startTracing = async (env: Environment, log: Logger): Promise<() => Promise<void>> => {
+export const startTracing = async (env: Environment, log: Logger): Promise<StopTracing> => {
+  if (isTracing()) return nothingToStop;
   const { OTEL_EXPORTER_OTLP_ENDPOINT: url, OTEL_SDK_DISABLED: disabled = '' } = readEnvironment(env, settings);
-  if (url === undefined || disabled.toLowerCase() === 'true') return () => Promise.resolve();
+  if (url === undefined || disabled.toLowerCase() === 'true') return nothingToStop;
   const { OTEL_EXPORTER_OTLP_PROTOCOL: protocol } = readEnvironment(env, protocolSettings);
-  const sdk = await loadSdk(protocol).catch((err: unknown) => {
-    const exporter = `@opentelemetry/exporter-trace-otlp-${protocol === 'http/json' ? 'http' : 'proto'}`;
-    log.warn({ err }, `traces are not exported: install @opentelemetry/sdk-trace-node, @opentelemetry/resources and ${exporter}`);
-  });
-  if (!sdk) return () => Promise.resolve();
-  const { BatchSpanProcessor, defaultResource, detectResources, envDetector, NodeTracerProvider, OTLPTraceExporter } = sdk;
+  try {
+    return await startSdk(protocol, log);
+  } catch (err) {
+    log.warn({ err }, adviseInstall(protocol));
+    return nothingToStop;
+  }
+};
+
+/** Rejects if a package is missing, or has a version with other exports. The packages are large, so only programs that export traces install them. */
+const startSdk = async (protocol: Protocol, log: Logger): Promise<StopTracing> => {
+  const { BatchSpanProcessor, NodeTracerProvider } = await import('@opentelemetry/sdk-trace-node');
+  const { defaultResource, detectResources, envDetector, resourceFromAttributes } = await import('@opentelemetry/resources');
+  const { OTLPTraceExporter } = await (protocol === 'http/json'
+    ? import('@opentelemetry/exporter-trace-otlp-http')
+    : import('@opentelemetry/exporter-trace-otlp-proto'));
+  const name = resourceFromAttributes({ 'service.name': String(log.bindings()['service'] ?? 'ordermill') });
   const warn = (message: string): void => log.warn({ reason: message }, 'traces could not be exported');
   const ignore = (): void => undefined;
   diag.setLogger({ error: warn, warn, info: ignore, debug: ignore, verbose: ignore }, DiagLogLevel.WARN);
-  const name = sdk.resourceFromAttributes({ 'service.name': String(log.bindings()['service'] ?? 'ordermill') });
   const provider = new NodeTracerProvider({
     resource: defaultResource()
       .merge(name)
@@ -42,11 +59,12 @@ export const startTracing = async (env: Environment, log: Logger): Promise<() =>
   return () => provider.shutdown();
 };
 
-/** These packages are large, and only programs that export traces install them. */
-const loadSdk = async (protocol: 'http/protobuf' | 'http/json') => ({
-  ...(await import('@opentelemetry/sdk-trace-node')),
-  ...(await import('@opentelemetry/resources')),
-  ...(await (protocol === 'http/json'
-    ? import('@opentelemetry/exporter-trace-otlp-http')
-    : import('@opentelemetry/exporter-trace-otlp-proto'))),
-});
+/** Names versions, because the latest ones conflict: SDK 3 has no `sdk-trace-node`, and needs a newer API and Node 22. */
+const adviseInstall = (protocol: Protocol): string => {
+  const exporter = `exporter-trace-otlp-${protocol === 'http/json' ? 'http' : 'proto'}@0.223`;
+  const packages = ['api@1.9', 'sdk-trace-node@2', 'resources@2', exporter].map((name) => `@opentelemetry/${name}`);
+  return (
+    'traces are not exported, because version 2 of the OpenTelemetry SDK is not installed. If your application has another version, start ' +
+    `that SDK before the service. Otherwise run: npm install ${packages.join(' ')}`
+  );
+};

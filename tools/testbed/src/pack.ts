@@ -13,6 +13,8 @@ interface Manifest {
   readonly exports?: Readonly<Record<string, string | object>>;
   readonly bin?: Readonly<Record<string, string>>;
   readonly dependencies?: Readonly<Record<string, string>>;
+  readonly peerDependencies?: Readonly<Record<string, string>>;
+  readonly peerDependenciesMeta?: Readonly<Record<string, { readonly optional?: boolean }>>;
 }
 
 export const publishedPackages = (): readonly Manifest[] => {

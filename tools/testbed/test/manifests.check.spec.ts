@@ -12,4 +12,17 @@ describe('The published packages', () => {
     expect(needed).to.not.be.empty;
     expect(needed.filter((dependency) => !exact.has(dependency))).to.deep.equal([]);
   });
+
+  // npm refuses an install if the application has a peer outside its range, even an optional one. Only `*` also accepts prereleases.
+  it('accept any version of an optional peer, and any later release of another peer', () => {
+    const tooNarrow = publishedPackages().flatMap(({ name, peerDependencies = {}, peerDependenciesMeta = {} }) =>
+      Object.entries(peerDependencies)
+        .filter(([peer, range]) => {
+          const isOptional = peerDependenciesMeta[peer]?.optional && !peer.startsWith('@ordermill/');
+          return isOptional ? range !== '*' : !/^>=[\d.]+$/.test(range);
+        })
+        .map(([peer, range]) => `${name} needs ${peer} ${range}`),
+    );
+    expect(tooNarrow).to.deep.equal([]);
+  });
 });

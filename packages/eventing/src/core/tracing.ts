@@ -28,6 +28,9 @@ const findTracer = (): OpenTelemetry.Tracer | undefined => {
   return provider?.getDelegateTracer ? provider.getDelegateTracer(scope) : provider?.getTracer(scope);
 };
 
+/** Whether an SDK of OpenTelemetry runs in this process. */
+export const isTracing = (): boolean => findTracer() !== undefined;
+
 /** The API's own provider has `getDelegateTracer`, which returns undefined until an SDK registers. */
 type TracerProvider = OpenTelemetry.TracerProvider & {
   getDelegateTracer?(name: string): OpenTelemetry.Tracer | undefined;
@@ -105,7 +108,7 @@ export const inPublishSpan = async (
   { exchange, routingKey }: { readonly exchange: string; readonly routingKey: string },
   publish: () => Promise<void>,
 ): Promise<void> => {
-  if (!findTracer()) return publish();
+  if (!isTracing()) return publish();
   const destination = `${exchange}:${routingKey}`;
   const attributes = {
     ...attributesOf(event),
@@ -127,7 +130,7 @@ export const inPublishSpan = async (
 
 /** `consumer` is `SERVICE` or `SERVICE.NAME`. */
 export const startHandlingSpan = (consumer: string, event: CloudEvent): RunningSpan | undefined => {
-  if (!findTracer()) return undefined;
+  if (!isTracing()) return undefined;
   const { type, traceparent: parent } = event;
   const attributes = { ...attributesOf(event), 'ordermill.service': consumer.split('.', 1)[0] ?? consumer };
   if (event.source === timerSource) return startSpan(`timer ${type}`, { kind: 'INTERNAL', parent, attributes });
