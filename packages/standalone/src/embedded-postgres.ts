@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { access, chmod, constants, mkdir, realpath, stat } from 'node:fs/promises';
+import { access, constants, mkdir, realpath } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { delimiter, isAbsolute, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -7,6 +7,7 @@ import { promisify } from 'node:util';
 import { isError } from '@ordermill/kernel';
 import { z } from 'zod';
 import { clusterIn, lockDirectory, prepareCluster, removePartials } from './embedded-postgres/data-directory.js';
+import { preparePackage } from './embedded-postgres/package.js';
 import { findServerUser } from './embedded-postgres/server-user.js';
 import { removeLeftovers, startServer } from './embedded-postgres/server.js';
 
@@ -105,18 +106,12 @@ const findPackaged = async (): Promise<Programs> => {
   try {
     if (process.platform === 'win32') throw new Error('on Windows it needs WSL');
     const found = programs.parse(await import(pathToFileURL(resolve(`@embedded-postgres/${platform}`)).href));
-    await Promise.all([found.initdb, found.postgres].map(makeExecutable));
+    await preparePackage(join(found.postgres, '../../..'));
     await promisify(execFile)(found.postgres, ['--version']); // it does not run on Alpine Linux
     return found;
   } catch (cause) {
-    throw new Error(
-      `no usable PostgreSQL for ${platform} is installed. Install PostgreSQL ${version}, or allow the install script of @embedded-postgres/${platform}`,
-      { cause },
-    );
+    const isReadOnly = isError(cause) && 'code' in cause && ['EACCES', 'EPERM', 'EROFS'].includes(String(cause.code));
+    const alternative = isReadOnly ? ', or start once as a user who may write to node_modules' : '';
+    throw new Error(`no usable PostgreSQL for ${platform} is installed. Install PostgreSQL ${version}${alternative}`, { cause });
   }
-};
-
-const makeExecutable = async (path: string): Promise<void> => {
-  const { mode } = await stat(path);
-  if ((mode & 0o111) !== 0o111) await chmod(path, mode | 0o555);
 };

@@ -50,15 +50,12 @@ describe('The files of a project', () => {
   afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
   for (const example of ['own-shop', 'minimal-shop'])
-    it(`let npm, Yarn and pnpm run the same install scripts in ${example}`, () => {
+    it(`tell npm and pnpm to skip the same install scripts in ${example}`, () => {
       createProject(join(directory, 'shop'), tarballs, join(repository, 'examples', example));
-      const { allowScripts, dependenciesMeta } = JSON.parse(read('shop/package.json')) as {
-        allowScripts: Record<string, boolean>;
-        dependenciesMeta: Record<string, { built: boolean }>;
-      };
+      const { allowScripts } = JSON.parse(read('shop/package.json')) as { allowScripts: Record<string, boolean> };
       for (const [name, isAllowed] of Object.entries(allowScripts)) {
-        expect(dependenciesMeta[name]?.built ?? false, name).to.equal(isAllowed);
-        expect(read('shop/pnpm-workspace.yaml')).to.contain(`'${name}': ${isAllowed}`);
+        expect(isAllowed, name).to.equal(false);
+        expect(read('shop/pnpm-workspace.yaml')).to.contain(`'${name}': false`);
       }
       expect(existsSync(join(directory, 'shop/.yarnrc.yml'))).to.equal(true);
     });
