@@ -5,6 +5,5 @@ export const services = [vouchers];
 
 /** What all processes of this shop must agree on, in development and in production. */
 export const shopSettings = {
-  PAYMENT_POLICY: 'card',
   SHOP_NAME: 'My Shop',
 };

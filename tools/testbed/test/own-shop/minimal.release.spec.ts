@@ -1,10 +1,9 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { eventually, freePort, repository, ShellCommand } from '../../src/index.js';
-import { env, portalScript, shell } from '../support/newcomer.js';
+import { freePort, repository, ShellCommand } from '../../src/index.js';
+import { deliverOrder, env, portalScript, shell } from '../support/newcomer.js';
 import { createMinimalShop } from './new-project.js';
-import { clientOf } from './shop-client.js';
 
 const read = (...path: string[]) => readFile(join(...path), 'utf8');
 const readManifest = async (folder: string) =>
@@ -38,18 +37,13 @@ describe('A minimal project', function () {
     expect(await shell('npm test', cwd)).to.contain(' 1 passing');
   });
 
-  it('starts with the portal, and gives its voucher for an order that was paid by card', async () => {
+  it('starts with the portal, and gives its voucher for the test order of the README', async () => {
     const port = await freePort();
     const running = new ShellCommand('npm start', { cwd, env: { ...env, PORT: String(port) } });
     try {
       await running.printed('ready on');
       expect(await portalScript(`http://localhost:${port}`)).to.not.be.empty;
-      const { asCustomer } = clientOf(port);
-      const { id } = await asCustomer<{ id: string }>('/api/orders', { amount: '60.00' });
-      await asCustomer(`/api/payments/pay/${id}`, {
-        creditCardDetails: { number: '4242424242424242', cvt: '123', expiry: '12/34' },
-      });
-      await eventually(async () => expect(await asCustomer('/api/vouchers')).to.have.nested.property('data[0].amount', '10.00'));
+      await deliverOrder(`http://localhost:${port}`, '10.00');
     } finally {
       await running.end('SIGTERM');
     }

@@ -23,8 +23,8 @@ export const env = {
   AUTH_STATIC_TOKENS: undefined,
 };
 
-export const shell = async (command: string, cwd: string): Promise<string> =>
-  (await promisify(execFile)('sh', ['-ec', command], { cwd, env: { ...process.env, ...env } })).stdout.trim();
+export const shell = async (command: string, cwd: string, settings: NodeJS.ProcessEnv = {}): Promise<string> =>
+  (await promisify(execFile)('sh', ['-ec', command], { cwd, env: { ...process.env, ...env, ...settings } })).stdout.trim();
 
 /** The error of a command that should fail, as text. */
 export const failureOf = (command: Promise<unknown>): Promise<string> => command.then(() => 'it succeeded', String);
@@ -45,7 +45,7 @@ export const portalScript = async (url: string): Promise<string> => {
 };
 
 /** Places an order, and resolves with its id when it is delivered and has earned its voucher. */
-export const deliverOrder = async (url: string): Promise<string> => {
+export const deliverOrder = async (url: string, voucherAmount = '5.00'): Promise<string> => {
   const headers = { Authorization: 'Bearer thisisajwttoken', 'Content-Type': 'application/json' };
   const placed = await fetch(`${url}/api/orders`, { method: 'POST', headers, body: '{"amount":"207.00","description":"test"}' });
   expect(placed.status).to.equal(201);
@@ -57,7 +57,7 @@ export const deliverOrder = async (url: string): Promise<string> => {
   );
   await until(
     () => get<{ data?: { orderId: string; amount: string }[] }>('/api/vouchers'),
-    ({ data = [] }) => data.some(({ orderId, amount }) => orderId === id && amount === '5.00'),
+    ({ data = [] }) => data.some(({ orderId, amount }) => orderId === id && amount === voucherAmount),
   );
   return id;
 };
