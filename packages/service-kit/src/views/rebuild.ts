@@ -62,8 +62,6 @@ export class Rebuild {
 
   private async begin(): Promise<string> {
     const { client, projection, shadow, record } = this.options;
-    const obstacles = await shadow.obstacles();
-    if (obstacles.length > 0) throw new Error(`${shadow.live} has objects that a new table would lose: ${obstacles.join(', ')}`);
     const { rows } = await client.query<{ total: string }>(
       'select count(*) as total from eventing.event_log where starts_with(stream, $1)',
       [`${projection.category}-`],
@@ -117,7 +115,6 @@ export class Rebuild {
     try {
       return await client.transaction(async () => {
         await shadow.lockLive();
-        if (!(await shadow.fits())) throw new Error(`a migration has changed ${shadow.live} meanwhile: rebuild it again`);
         const { names, hasMore } = await changedStreams(client, projection.category, this.followed, '', 10 * fewChanges);
         if (hasMore) throw new TooManyChanges();
         await this.foldAll({ names }, '', true);

@@ -2,8 +2,24 @@ import { toRecords, upsertRows } from '@ordermill/eventing/internal';
 import pg from 'pg';
 import type { EntityMetadata } from 'typeorm';
 import type { RebuildConnection } from './rebuild-connection.js';
+import { type Difference, listDifferences, listGrantees, type Stage } from './table-differences.js';
+import { readTableParts, type TablePart } from './table-parts.js';
 
-/** A copy of the table of a view, filled by a rebuild until it replaces the live table. */
+// All later transactions wait behind this lock.
+const longestWaitMs = 100;
+
+/**
+ * A check that marks our copies. Instances of 0.8.0 take it for a migration and begin again, which they must, because they would swap the copy
+ * in without its privileges. We do the same with their copies, which other roles may be able to read.
+ */
+const unfinished = 'ordermill_unfinished';
+
+const missingRight = '42501';
+
+/**
+ * A copy of the table of a view, filled by a rebuild until it replaces the live table. It replaces that table only if the catalog shows no
+ * difference between them, so whatever a team or its host has set on the table is either kept or refused.
+ */
 export class ShadowTable {
   readonly live: string;
   readonly name: string;
@@ -17,29 +33,35 @@ export class ShadowTable {
     this.name = schema + pg.escapeIdentifier(`${view.tableName}_rebuild`);
   }
 
-  /** Triggers, foreign keys and other objects that a copy of the live table would lose. */
-  async obstacles(): Promise<readonly string[]> {
-    const { rows } = await this.client.query<{ attachment: string }>(attachmentsOf('$1'), [this.live]);
-    return rows.map(({ attachment }) => attachment);
-  }
-
-  /** Creates an empty copy. */
+  /** Creates an empty copy that only its owner can read. Rejects if the swap would lose something. Needs a transaction. */
   async create(): Promise<void> {
+    const original = await this.readReplaceable();
+    const method = findTable(original)?.properties['relam'] as string | null | undefined;
     await this.drop();
-    await this.client.query(`create table ${this.name} (like ${this.live} including all)`);
-    const { rows } = await this.client.query<{ statement: string }>(copiedProperties('$1', '$2::text'), [this.live, this.name]);
-    for (const { statement } of rows) await this.client.query(statement);
+    await this.client.query(`create table ${this.name} (like ${this.live} including all) ${method ? `using ${method}` : ''}`);
+    await this.copyProperties(original, 'start');
+
+    // A rehearsal of the swap finds out what this role cannot copy, before any work is done.
+    await this.client.query('savepoint rehearsal');
+    await this.copyProperties(original, 'swap');
+    const lost = await this.compareWith(original);
+    if (lost.length > 0) throw this.refuse(lost);
+    await this.client.query('rollback to savepoint rehearsal');
+
+    await this.hide();
+    await this.client.query(`alter table ${this.name} add constraint ${unfinished} check (true)`);
   }
 
   async drop(): Promise<void> {
     await this.client.query(`drop table if exists ${this.name}`);
   }
 
-  /** Whether the copy exists and no migration has changed the live table since. */
+  /** Whether the copy exists, is one of ours, and no migration has changed the live table since. */
   async fits(): Promise<boolean> {
-    const text = `select to_regclass($2) is not null and ${shapeOf('$1')} = ${shapeOf('$2')} as fits`;
-    const { rows } = await this.client.query<{ fits: boolean | null }>(text, [this.live, this.name]);
-    return rows[0]?.fits ?? false;
+    const copy = await readTableParts(this.client, this.name);
+    const rest = copy.filter(({ name }) => name !== unfinished);
+    if (rest.length === copy.length) return false;
+    return listDifferences(await this.readReplaceable(), rest).every(({ fix }) => fix?.stage === 'swap');
   }
 
   async analyze(): Promise<void> {
@@ -55,71 +77,79 @@ export class ShadowTable {
   async lockLive(): Promise<void> {
     await this.client.query(`set local lock_timeout = '${longestWaitMs}ms'`);
     await this.client.query(`lock table ${this.live} in access exclusive mode`);
+    // GRANT and REVOKE ignore that lock. This statement changes no privilege, but it locks the catalog rows that they would update.
+    await this.client.query(`revoke grant option for all on ${this.live} from public`);
   }
 
   /** Needs the lock of `lockLive`. */
   async replaceLive(): Promise<void> {
-    const { rows } = await this.client.query<{ name: string; other: string }>(pairedIndexes('$1', '$2'), [this.live, this.name]);
-    const schema = this.view.schema === undefined ? '' : `${pg.escapeIdentifier(this.view.schema)}.`;
-    const renames = rows.map(
-      ({ name, other }) => `alter index ${schema}${pg.escapeIdentifier(other)} rename to ${pg.escapeIdentifier(name)}`,
-    );
-    const { live, name } = this;
-    const rename = `alter table ${name} rename to ${pg.escapeIdentifier(this.view.tableName)}`;
-    await this.client.query([`drop table ${live}`, rename, ...renames].join('; '));
+    const original = await this.readReplaceable();
+    await this.client.query(`alter table ${this.name} drop constraint ${unfinished}`);
+    await this.copyProperties(original, 'swap');
+    const copy = await readTableParts(this.client, this.name);
+    const changed = listDifferences(original, copy);
+    if (changed.length > 0)
+      throw new Error(`a migration has changed ${this.live} meanwhile (${listLabels(changed)}): rebuild it again`);
+
+    const renames = original
+      .filter(({ kind }) => kind === 'table' || kind === 'index' || kind === 'statistics')
+      .map(({ kind, key, name }) => `alter ${kind} ${copy.find((part) => part.key === key)?.identity} rename to ${name}`);
+    await this.client.query([`drop table ${this.live}`, ...renames].join('; '));
+  }
+
+  /** Reads the live table. Rejects if other objects or subscribers depend on that very table. */
+  private async readReplaceable(): Promise<readonly TablePart[]> {
+    const parts = await readTableParts(this.client, this.live);
+    const dependents = parts.filter(({ kind }) => kind === 'dependent');
+    if (dependents.length > 0) throw this.refuse(dependents);
+
+    const { rows } = await this.client.query<{ publications: string | null; slots: string | null }>(selectReplication, [
+      this.live,
+    ]);
+    const { publications, slots } = rows[0] ?? {};
+    if (publications && slots)
+      throw new Error(
+        `${this.live} is in the publication ${publications}, whose subscribers would miss the rebuilt rows. ` +
+          `Take the table out of the publication, or drop the replication slot ${slots}`,
+      );
+    return parts;
+  }
+
+  private async compareWith(original: readonly TablePart[]): Promise<readonly Difference[]> {
+    return listDifferences(original, await readTableParts(this.client, this.name));
+  }
+
+  private async copyProperties(original: readonly TablePart[], stage: Stage): Promise<void> {
+    for (const { label, fix } of await this.compareWith(original)) {
+      if (fix?.stage !== stage) continue;
+      try {
+        await this.client.query(fix.statement);
+      } catch (error) {
+        if (!(error instanceof pg.DatabaseError && error.code === missingRight)) throw error;
+        throw this.refuse([{ label: `${label} (${error.message})` }]);
+      }
+    }
+  }
+
+  /** Undoes default privileges. Row-level security, which the owner bypasses, also covers a later `grant … on all tables`. */
+  private async hide(): Promise<void> {
+    const table = findTable(await readTableParts(this.client, this.name));
+    const others = table ? listGrantees(table).filter((role) => role !== table.properties['relowner']) : [];
+    if (others.length > 0) await this.client.query(`revoke all on ${this.name} from ${others.join(', ')} cascade`);
+    await this.client.query(`alter table ${this.name} enable row level security, no force row level security`);
+  }
+
+  private refuse(lost: readonly { readonly label: string }[]): Error {
+    return new Error(`${this.live} has objects that a new table would lose: ${listLabels(lost)}`);
   }
 }
 
-// All later transactions wait behind this lock.
-const longestWaitMs = 100;
+const findTable = (parts: readonly TablePart[]): TablePart | undefined => parts.find(({ kind }) => kind === 'table');
 
-/** SQL: columns, indexes and checks of a table without their names, so that they are equal for a table and its copy. */
-const shapeOf = (table: string): string => `
-  jsonb_build_array(
-    (select jsonb_agg(jsonb_build_array(attname, format_type(atttypid, atttypmod), attnotnull, attgenerated, pg_get_expr(adbin, adrelid))
-                      order by attname)
-     from pg_attribute left join pg_attrdef on adrelid = attrelid and adnum = attnum
-     where attrelid = to_regclass(${table}) and attnum > 0 and not attisdropped),
-    (select jsonb_agg(definition order by definition) from (${indexesOf(table)}) indexes),
-    (select jsonb_agg(pg_get_constraintdef(oid) order by pg_get_constraintdef(oid))
-     from pg_constraint where conrelid = to_regclass(${table}) and contype = 'c'))`;
+const listLabels = (items: readonly { readonly label: string }[]): string => items.map(({ label }) => label).join(', ');
 
-const indexesOf = (table: string): string => `
-  select relname as name, jsonb_build_array(indisprimary, indisunique, substring(pg_get_indexdef(indexrelid) from ' USING .*')) as definition
-  from pg_index join pg_class on pg_class.oid = indexrelid where indrelid = to_regclass(${table})`;
-
-/** SQL: the names of indexes of two tables, paired by their definitions. */
-const pairedIndexes = (one: string, other: string): string => {
-  const numbered = (table: string): string =>
-    `select *, row_number() over (partition by definition order by name) as number from (${indexesOf(table)}) indexes`;
-  return `select a.name as name, b.name as other from (${numbered(one)}) a join (${numbered(other)}) b using (definition, number)`;
-};
-
-/** SQL: objects that depend on a table and would be dropped with it. */
-const attachmentsOf = (table: string): string => `
-  select 'trigger ' || tgname as attachment from pg_trigger where tgrelid = to_regclass(${table}) and not tgisinternal
-  union all
-  select 'foreign key ' || conname from pg_constraint where contype = 'f' and to_regclass(${table}) in (conrelid, confrelid)
-  union all
-  select 'policy ' || polname from pg_policy where polrelid = to_regclass(${table})
-  union all
-  select 'sequence ' || pg_class.relname from pg_depend join pg_class on pg_class.oid = objid and relkind = 'S'
-  where classid = 'pg_class'::regclass and refclassid = 'pg_class'::regclass and refobjid = to_regclass(${table})
-  union all
-  select distinct 'view ' || ev_class::regclass from pg_depend join pg_rewrite on pg_rewrite.oid = objid
-  where classid = 'pg_rewrite'::regclass and refclassid = 'pg_class'::regclass and refobjid = to_regclass(${table})`;
-
-/** SQL: statements that copy privileges and storage options from one table to another. */
-const copiedProperties = (from: string, to: string): string => `
-  select format('grant %s on table %s to %s%s', privilege_type, ${to}, case grantee when 0 then 'public' else grantee::regrole::text end,
-                case when is_grantable then ' with grant option' else '' end) as statement
-  from pg_class cross join lateral aclexplode(relacl)
-  where pg_class.oid = to_regclass(${from})
-  union all
-  select format('grant %s (%I) on table %s to %s%s', privilege_type, attname, ${to}, case grantee when 0 then 'public' else grantee::regrole::text end,
-                case when is_grantable then ' with grant option' else '' end)
-  from pg_attribute cross join lateral aclexplode(attacl)
-  where attrelid = to_regclass(${from}) and not attisdropped
-  union all
-  select format('alter table %s set (%s)', ${to}, array_to_string(reloptions, ', '))
-  from pg_class where oid = to_regclass(${from}) and reloptions is not null`;
+/** Every subscriber has a logical slot, but PostgreSQL does not record which publications a slot reads, so any slot of the database counts. */
+const selectReplication = `
+  select (select string_agg(pubname, ', ' order by pubname) from pg_publication_tables
+          where format('%I.%I', schemaname, tablename) = (pg_identify_object('pg_class'::regclass, to_regclass($1), 0)).identity) as publications,
+         (select string_agg(slot_name, ', ' order by slot_name) from pg_replication_slots where database = current_database()) as slots`;
