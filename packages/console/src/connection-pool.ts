@@ -1,3 +1,4 @@
+import { PoolerClient } from '@ordermill/eventing/internal';
 import { isError } from '@ordermill/kernel';
 import pg from 'pg';
 
@@ -18,6 +19,8 @@ export class ConnectionPool {
       idleTimeoutMillis: milliseconds.idle,
       query_timeout: milliseconds.query,
       application_name: 'ordermill operations',
+      Client: PoolerClient,
+      onConnect: (client) => (client as PoolerClient).pinSearchPath(),
     });
     // A lost connection shows in its next statement.
     this.pool.on('error', () => undefined);

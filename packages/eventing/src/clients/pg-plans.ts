@@ -15,7 +15,7 @@ export type Settings = typeof settingsForKeptPlans;
 
 /** SQL without rows. The settings end with the statement that they are sent with. */
 export const setLocally = (settings: Settings): string => {
-  const calls = settings.map(([name, value]) => `set_config('${name}', '${value}', true)`);
+  const calls = settings.map(([name, value]) => `set_config('${name}', '${value.replaceAll("'", "''")}', true)`);
   return `select where concat(${calls.join(', ')}) is null`;
 };
 

@@ -4,18 +4,32 @@ import pg from 'pg';
 import { type Answer, type QueryClass, type Settings, setLocally } from '../clients/pg-plans.js';
 import { PgSession } from '../clients/pg-session.js';
 import { codeOf } from '../core/database-client.js';
+import { readSearchPath, setSearchPathLocally } from './search-path.js';
 
 /** Statements such as CREATE INDEX CONCURRENTLY, or a procedure that commits, fail with these codes unless they are sent alone. */
 const mustRunAlone = /^(25001|2D000)$/;
+
+interface PoolerConfig extends pg.ClientConfig {
+  readonly localSettings?: Settings;
+  /** From `readSearchPath`. */
+  readonly searchPath?: string | undefined;
+}
 
 /** The client of a pool behind a pooler. It also covers the statements that TypeORM and other libraries send through the pool. */
 export class PoolerClient extends pg.Client {
   private readonly session = PgSession.take(this);
   private readonly settings: Settings;
+  private searchPath: string | undefined;
 
-  constructor(config: pg.ClientConfig & { readonly localSettings: Settings }) {
+  constructor(config: PoolerConfig = {}) {
     super(config);
-    this.settings = config.localSettings;
+    this.settings = config.localSettings ?? [];
+    this.searchPath = config.searchPath;
+  }
+
+  /** For a connected client that got no `searchPath`. It has no effect on a direct connection. */
+  async pinSearchPath(): Promise<void> {
+    this.searchPath = await readSearchPath(this);
   }
 
   /** Takes the same arguments as `query` of `pg`. Only `never` fits the results of all its overloads. */
@@ -24,7 +38,8 @@ export class PoolerClient extends pg.Client {
     const config: pg.QueryConfig = typeof query === 'string' ? { text: query } : { ...query, text: query.text };
     config.values = rest.find((each) => Array.isArray(each)) ?? (query as pg.QueryConfig).values ?? [];
     delete config.name;
-    const answer = this.settings.length === 0 ? super.query(config) : this.sendWithSettings(config);
+    const hasNoSettings = this.settings.length === 0 && this.searchPath === undefined;
+    const answer = hasNoSettings ? super.query(config) : this.sendWithSettings(config);
     const callback = rest.find((each) => typeof each === 'function') as ((error: unknown, result?: unknown) => void) | undefined;
     if (!callback) return answer as never;
     void answer.then((result) => callback(null, result), callback);
@@ -33,7 +48,11 @@ export class PoolerClient extends pg.Client {
 
   private sendWithSettings(config: pg.QueryConfig & { readonly query_timeout?: number }): Promise<unknown> {
     return new Promise((resolve, reject) => {
-      const query = new QueryWithSettings({ ...config }, this.settings, this.session, (error, result) => {
+      const settings: Settings =
+        this.searchPath === undefined ? this.settings : [...this.settings, ['search_path', this.searchPath]];
+      const query = new QueryWithSettings({ ...config }, settings, this.session, (error, result) => {
+        // A program that sets something outside a transaction relies on a session of its own, and may have chosen another path for it.
+        if (!error && query.hasSettings && 'command' in result && result.command === 'SET') this.searchPath = undefined;
         if (!error) resolve(result);
         else if (query.hasSettings && mustRunAlone.test(codeOf(error))) resolve(super.query(config));
         else reject(error);
@@ -61,7 +80,9 @@ class QueryWithSettings extends (pg.Query as unknown as QueryClass) {
     this.hasSettings = this.session.status === 'I';
     if (!this.hasSettings || this.requiresPreparation()) return super.submit(connection);
     // Unlike a SELECT, SET takes no snapshot, so the text may still choose an isolation level.
-    const commands = this.settings.map(([name, value]) => `set local ${name} = '${value}'`);
+    const commands = this.settings.map(([name, value]) =>
+      name === 'search_path' ? setSearchPathLocally(value) : `set local ${name} = '${value}'`,
+    );
     this.answersToSkip = commands.length;
     connection.query([...commands, this.config.text].join('; '));
   }

@@ -55,6 +55,17 @@ for (const mode of ['transaction', 'session'] as const)
       expect(await database.pool.query('do $$ begin commit; end $$')).to.include({ command: 'DO' });
     });
 
+    if (mode === 'session')
+      it('leaves a program the search_path that it has set for its session', async () => {
+        const client = await database.pool.connect();
+        try {
+          await client.query('set search_path = tenant');
+          expect((await client.query('show search_path')).rows).to.deep.equal([{ search_path: 'tenant' }]);
+        } finally {
+          client.release(true);
+        }
+      });
+
     it('keeps the time limit of a statement', async () => {
       const slow = { text: 'select pg_sleep(5)', query_timeout: 10 };
       expect(await database.pool.query(slow).catch((error: unknown) => error)).to.include({ message: 'Query read timeout' });

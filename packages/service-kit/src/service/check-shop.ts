@@ -1,5 +1,5 @@
 // Checks that need only a short connection, and create nothing.
-import { normalizeDatabaseUrl } from '@ordermill/eventing/internal';
+import { normalizeDatabaseUrl, PoolerClient } from '@ordermill/eventing/internal';
 import type { Database } from '@ordermill/eventing/event-sourcing';
 import { type Environment, explainFailure } from '@ordermill/http-kit';
 import pg from 'pg';
@@ -47,7 +47,7 @@ export const refuseSharedShopAt = (databaseUrl: string, env: Environment): Promi
   withConnection(databaseUrl, (database) => refuseSharedDatabase(database, env));
 
 export const withConnection = async <T>(url: string, work: (database: Queries) => Promise<T>): Promise<T> => {
-  const client = new pg.Client({
+  const client = new PoolerClient({
     connectionString: normalizeDatabaseUrl(url),
     connectionTimeoutMillis: 5_000,
     query_timeout: 5_000,
@@ -56,9 +56,10 @@ export const withConnection = async <T>(url: string, work: (database: Queries) =
   client.on('error', () => undefined);
   await client.connect();
   try {
+    await client.pinSearchPath();
     return await work({
       query: async <Row extends object>({ text, values = [] }: Parameters<Database['query']>[0]) =>
-        (await client.query<Row>(text, [...values])).rows,
+        (await (client as pg.Client).query<Row>(text, [...values])).rows,
     });
   } finally {
     await client.end();

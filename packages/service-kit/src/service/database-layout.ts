@@ -41,6 +41,10 @@ interface Contents {
   readonly mayCreateTables: boolean | null;
   /** The tables and views in that schema. */
   readonly tables: readonly string[];
+  /** The schemas in which a shared shop has run migrations. */
+  readonly usedSchemas: readonly string[];
+  /** Whether the `search_path` includes one of them. */
+  readonly seesUsedSchema: boolean;
 }
 
 /** Throws `OtherShop` if a program that expects separate databases was given a shared one. */
@@ -55,7 +59,7 @@ export const refuseSharedDatabase = async (database: Queries, env: Environment, 
 /** Records the shop in a database that has none, and checks it. Call it before the migrations. Throws `OtherShop`. */
 export const claimSharedDatabase = async (database: Queries, env: Environment, namedByCaller?: NamedByCaller): Promise<void> => {
   const contents = await readContents(database, env);
-  if (contents.hasSharedShop) return checkRecord(database, { prefix: readPrefix(env), schema: contents.schema });
+  if (contents.hasSharedShop) return checkRecord(database, contents, readPrefix(env));
   refuseSeparateShop(contents, env, namedByCaller);
   checkSchemaIsFree(contents, namedByCaller?.services ?? Object.keys(builtInTables));
   await createUnlessExists(database, 'create schema if not exists eventing');
@@ -63,26 +67,26 @@ export const claimSharedDatabase = async (database: Queries, env: Environment, n
   await createUnlessExists(
     database,
     `create table eventing.shared_shop (prefix text primary key, schema text not null);
-     insert into eventing.shared_shop values (${pg.escapeLiteral(readPrefix(env))}, current_schema());
+     insert into eventing.shared_shop values (${pg.escapeLiteral(readPrefix(env))}, ${pg.escapeLiteral(contents.schema ?? '')});
      grant select on eventing.shared_shop to public`,
   );
   // Another shop may have been faster.
-  return checkRecord(database, { prefix: readPrefix(env), schema: contents.schema });
+  return checkRecord(database, contents, readPrefix(env));
 };
 
 /** Resolves with true if the database holds this shop, and with false if it is free for one. Otherwise, throws `OtherShop`. */
 export const checkSharedDatabase = async (database: Queries, env: Environment): Promise<boolean> => {
   const contents = await readContents(database, env);
-  if (contents.hasSharedShop) await checkRecord(database, { prefix: readPrefix(env), schema: contents.schema });
+  if (contents.hasSharedShop) await checkRecord(database, contents, readPrefix(env));
   else refuseSeparateShop(contents, env);
   return contents.hasSharedShop;
 };
 
 /** For a program that only reads. Throws `OtherShop` if the database is shared, and the role would look for its tables in another schema. */
 export const isSharedDatabase = async (database: Queries): Promise<boolean> => {
-  const { hasSharedShop, schema } = await readContents(database, {});
-  if (hasSharedShop) await checkRecord(database, { schema });
-  return hasSharedShop;
+  const contents = await readContents(database, {});
+  if (contents.hasSharedShop) await checkRecord(database, contents);
+  return contents.hasSharedShop;
 };
 
 const refuseSeparateShop = ({ hasSeparateShop, hasService }: Contents, env: Environment, namedByCaller?: NamedByCaller): void => {
@@ -98,10 +102,7 @@ const refuseSeparateShop = ({ hasSeparateShop, hasService }: Contents, env: Envi
     );
 };
 
-const checkRecord = async (
-  database: Queries,
-  { prefix, schema }: { readonly prefix?: string; readonly schema: string | null },
-): Promise<void> => {
+const checkRecord = async (database: Queries, contents: Contents, prefix?: string): Promise<void> => {
   const [recorded] = await database.query<{ prefix: string; schema: string }>({
     text: 'select prefix, schema from eventing.shared_shop',
   });
@@ -112,11 +113,25 @@ const checkRecord = async (
       `DATABASE_PREFIX is "${prefix}", but the database in the URL holds the shop "${recorded.prefix}". With DATABASE_LAYOUT=shared, ` +
         `a second shop needs a database of its own. If this is the same shop, or a copy of it, set DATABASE_PREFIX=${recorded.prefix}`,
     );
-  if (recorded.schema !== schema)
+  checkSchema(recorded.schema, contents);
+};
+
+/** Behind a pooler, a first start of 0.8.0 could record one schema and create its tables in another. */
+const checkSchema = (recorded: string, { schema, usedSchemas, seesUsedSchema }: Contents): void => {
+  if (schema === recorded && (seesUsedSchema || usedSchemas.length === 0)) return;
+  if (usedSchemas.some((used) => used !== recorded))
     throw new OtherShop(
-      `The shop's tables are in the schema "${recorded.schema}", but the search_path of the role does not begin with it. Run this as ` +
-        `that role: alter role current_user set search_path = ${pg.escapeIdentifier(recorded.schema)}`,
+      `The shop has recorded the schema "${recorded}", but it has tables in "${usedSchemas.join('" and "')}", and the search_path of the ` +
+        `role begins with "${schema ?? ''}". To repair the shop, see docs/upgrading.md#a-shop-that-080-left-half-started`,
     );
+  const finding =
+    usedSchemas.length > 0
+      ? `The shop's tables are in the schema "${recorded}"`
+      : `The shop has no tables yet, and has recorded the schema "${recorded}"`;
+  throw new OtherShop(
+    `${finding}, but the search_path of the role does not begin with it. Run this as that role: ` +
+      `alter role current_user set search_path = ${pg.escapeIdentifier(recorded)}`,
+  );
 };
 
 /** Checks before anything is created, because the shop cannot change its schema after the first migration. */
@@ -140,7 +155,10 @@ const readContents = async (database: Queries, env: Environment): Promise<Conten
              current_schema() as schema,
              has_schema_privilege(current_schema(), 'create') as "mayCreateTables",
              array(select relname::text from pg_class join pg_namespace on pg_namespace.oid = relnamespace
-                   where nspname = current_schema() and relkind in ('r', 'p', 'v', 'm', 'f')) as tables`,
+                   where nspname = current_schema() and relkind in ('r', 'p', 'v', 'm', 'f')) as tables,
+             array(select distinct schemaname::text from pg_tables where starts_with(tablename, 'ordermill_migrations') order by 1) as "usedSchemas",
+             exists (select from pg_tables where starts_with(tablename, 'ordermill_migrations') and schemaname = any(current_schemas(false)))
+               as "seesUsedSchema"`,
     values: [databaseNameOf('order', env)],
   });
   if (!contents) throw new Error('a SELECT without FROM returned no row');

@@ -16,8 +16,7 @@ const beginWithLock = `
   begin isolation level read committed;
   set local synchronous_commit = off; set local statement_timeout = 0; set local idle_in_transaction_session_timeout = '60s';
   set local tcp_keepalives_idle = 5; set local tcp_keepalives_interval = 2; set local tcp_keepalives_count = 3;
-  select pg_try_advisory_xact_lock(${rebuildLock}) as locked;
-  savepoint step`;
+  select pg_try_advisory_xact_lock(${rebuildLock}) as locked`;
 
 /** Another process has the lock, or may have had it since the last step. Whoever gets it continues from the stored progress. */
 export class RebuildLockTaken extends Error {
@@ -28,8 +27,12 @@ export class RebuildLockTaken extends Error {
 export class RebuildConnection {
   private readonly client: pg.Client;
   private isInStep = false;
+  private readonly begin: string;
 
-  constructor(url: string) {
+  /** Pass the `search_path` of the service's pool, because a pooler may have server connections with another one. */
+  constructor(url: string, searchPath?: string) {
+    const setPath = `select where set_config('search_path', ${pg.escapeLiteral(searchPath ?? '')}, true) is null`;
+    this.begin = `${beginWithLock}; ${searchPath === undefined ? '' : setPath}; savepoint step`;
     this.client = new pg.Client({
       connectionString: url,
       connectionTimeoutMillis: 5_000,
@@ -46,7 +49,7 @@ export class RebuildConnection {
     stopping.addEventListener('abort', end);
     try {
       stopping.throwIfAborted();
-      const [lock] = await this.send(beginWithLock);
+      const [lock] = await this.send(this.begin);
       if (lock?.locked) await work();
       // A pooler would replace a server connection that is left in a transaction.
       await this.send('rollback');
@@ -86,7 +89,7 @@ export class RebuildConnection {
       this.isInStep = false;
     }
     // The lock is free for an instant, in which another process may take it.
-    const [before, lock, after] = await this.send(`${readProgress}; commit; ${beginWithLock}; ${readProgress}`);
+    const [before, lock, after] = await this.send(`${readProgress}; commit; ${this.begin}; ${readProgress}`);
     if (!lock?.locked || before?.progress !== after?.progress) throw new RebuildLockTaken();
     return result;
   }

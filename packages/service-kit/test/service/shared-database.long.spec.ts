@@ -1,7 +1,9 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 import Router from '@koa/router';
 import { Database, EventSourcedRepository, type Migration, PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
+import { databaseOfUrl } from '@ordermill/eventing/internal';
 import { createEmptyDatabase } from '@ordermill/eventing/testing';
+import { programOrSkip, startPgbouncer } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';
 import { pino } from 'pino';
@@ -136,6 +138,44 @@ describe('A shop in one database', () => {
         'set search_path = "shop"',
       );
       expect(await run(`select from pg_tables where schemaname = 'public'`)).to.deep.equal([]);
+    });
+
+    it('says where the tables are if 0.8.0 has recorded another schema, and creates no second set', async () => {
+      await run('create schema shop');
+      await start(undefined, shared, withSearchPath('shop'));
+      await run(`update eventing.shared_shop set schema = 'public'`);
+      for (const at of [url, withSearchPath('shop')])
+        expect(await failureOf(() => start(undefined, shared, at))).to.match(/tables in "shop".*docs\/upgrading\.md/);
+      expect(await run(`select from pg_tables where schemaname = 'public'`)).to.deep.equal([]);
+    });
+
+    it('uses one schema behind a pooler whose server connections have different paths', async function () {
+      programOrSkip(this, 'pgbouncer');
+      const pooler = await startPgbouncer(url, 'transaction', 'server_round_robin = 1');
+      try {
+        await run(
+          `create schema "My Shop"; alter database ${databaseOfUrl(url)} set search_path = "My Shop", public`,
+          pooler.url,
+        );
+        // The pooler now gets new connections beside the old one, and takes turns.
+        await Promise.all([1, 2, 3].map(() => run('select pg_sleep(0.2)', pooler.url)));
+        const stock = defineTypeOrmService({
+          name: 'stock',
+          migrations: [migrationOf('create table stock (id text)')],
+          adapters: () => undefined,
+        });
+        await start(schemaOf('order', migrationOf('create table orders (id text)')), shared, pooler.url);
+        const database = await open(stock, shared, pooler.url);
+        try {
+          for (let turn = 0; turn < 8; turn += 1) await database.dataSource.query('select from stock');
+        } finally {
+          await database.close();
+        }
+        for (let turn = 0; turn < 4; turn += 1) await checkShop({ databaseUrl: pooler.url, env: shared, log });
+        expect(await run(`select from pg_tables where schemaname = 'public'`)).to.deep.equal([]);
+      } finally {
+        await pooler.stop();
+      }
     });
 
     it("creates nothing beside a team's own table of the same name, so that a schema of its own still works", async () => {
