@@ -30,8 +30,10 @@ export const findChangesInProject = async (service: TypeOrmService, project: rea
     }
     const database = await openDatabase(service, options);
     try {
-      const { upQueries, downQueries } = await database.dataSource.driver.createSchemaBuilder().log();
-      return { up: upQueries.map(withValues), down: downQueries.map(withValues).toReversed() };
+      const { dataSource } = database;
+      const { upQueries, downQueries } = await dataSource.driver.createSchemaBuilder().log();
+      const write = (query: Query): string => writePortably(query, dataSource);
+      return { up: upQueries.map(write), down: downQueries.map(write).toReversed() };
     } finally {
       await database.close();
     }
@@ -40,8 +42,42 @@ export const findChangesInProject = async (service: TypeOrmService, project: rea
   }
 };
 
-/** TypeORM passes parameters only for its notes on views and generated columns, and they are all text. */
-const withValues = ({ query, parameters }: { readonly query: string; readonly parameters?: unknown }): string => {
-  if (!Array.isArray(parameters) || parameters.length === 0) return query;
-  return query.replaceAll(/\$(\d+)/g, (_match, number: string) => pg.escapeLiteral(String(parameters[Number(number) - 1])));
+type DataSource = Awaited<ReturnType<typeof openDatabase>>['dataSource'];
+type EntityMetadata = DataSource['entityMetadatas'][number];
+
+interface Query {
+  readonly query: string;
+  /** TypeORM passes them only for its notes on views and generated columns, and they are all text. */
+  readonly parameters?: unknown;
+}
+
+/**
+ * TypeORM writes the temporary database's schema before indexes and enum types, and puts the names of both into its notes. In production,
+ * the shop may have another schema, so the statement keeps that name only where the entities have it.
+ */
+const writePortably = ({ query, parameters }: Query, { driver, entityMetadatas }: DataSource): string => {
+  const isNamed = entityMetadatas.some(({ schema }) => schema === driver.schema);
+  const ownSql = entityMetadatas.flatMap((entity) => listOwnSql(entity, driver)).join(' ');
+  const values = Array.isArray(parameters) ? parameters.map(String) : [];
+
+  const unqualify = (found: string, schema: string, name: string): string =>
+    schema === driver.schema && !isNamed && !ownSql.includes(found) ? name : found;
+  const writeValue = (value: string): string => {
+    if (value === driver.database) return 'current_database()';
+    return value === driver.schema && !isNamed ? 'current_schema()' : pg.escapeLiteral(value);
+  };
+  // The first alternative skips string literals.
+  return query.replaceAll(/'[^']*'|"([^"]+)"\.("[^"]+")|\$(\d+)/g, (found, schema?: string, name?: string, number?: string) => {
+    if (schema !== undefined && name !== undefined) return unqualify(found, schema, name);
+    const value = values[Number(number) - 1];
+    return value === undefined ? found : writeValue(value);
+  });
 };
+
+/** The SQL that the author of an entity has written. */
+const listOwnSql = ({ expression, checks, exclusions, indices, columns }: EntityMetadata, driver: DataSource['driver']) => [
+  typeof expression === 'string' ? expression : '',
+  ...[...checks, ...exclusions].map((constraint) => constraint.expression),
+  ...indices.map(({ where }) => where),
+  ...columns.flatMap((column) => [column.asExpression, driver.normalizeDefault(column)]),
+];
