@@ -1,15 +1,17 @@
 import { execFile } from 'node:child_process';
-import { mkdir, readdir, rm, stat, writeFile } from 'node:fs/promises';
+import { chown, mkdir, readdir, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import {
   type Environment,
   mainOf,
   programOrSkip,
+  repository,
   startPgbouncer,
   startPostgres,
   startProgram,
   temporaryDirectory,
+  until,
 } from '@ordermill/testbed';
 import { expect } from 'chai';
 
@@ -28,6 +30,7 @@ describe('ordermill backup with DATABASE_LAYOUT=shared', () => {
   const stops: (() => Promise<void>)[] = [];
   let directory: string;
   let bin: string;
+  let hostUrl: string;
   let ownerUrl: string;
   let folder: string;
 
@@ -64,6 +67,7 @@ describe('ordermill backup with DATABASE_LAYOUT=shared', () => {
     stops.push(() => rm(directory, { recursive: true }));
     const { url, port, stop } = await startPostgres(join(directory, 'server'), { bin });
     stops.push(stop);
+    hostUrl = url;
     ownerUrl = `postgres://shop:secret@127.0.0.1:${port}/live`;
     await sql(url, 'postgres', `create role shop login password 'secret'`);
     for (const database of ['live', 'restored']) {
@@ -91,6 +95,63 @@ describe('ordermill backup with DATABASE_LAYOUT=shared', () => {
     const options = '--no-owner --no-acl --no-comments --single-transaction --schema=eventing --schema=public'.split(' ');
     await run('pg_restore', ...options, `--dbname=${new URL('restored', ownerUrl).href}`, file);
     expect(await sql(ownerUrl, 'restored', 'select description from orders, eventing.shared_shop')).to.equal('kettle');
+  });
+
+  it('is restored in place by the script of the guide, without newer tables and with the present access rules', async () => {
+    await sql(hostUrl, 'postgres', 'create role anon; create role reports');
+    await sql(hostUrl, 'postgres', 'create database plan owner shop');
+    await sql(hostUrl, 'plan', addHostObjects);
+    const DATABASE_URL = new URL('plan', ownerUrl).href;
+    const change = (text: string) => sql(ownerUrl, 'plan', text);
+    await change(`alter default privileges grant all on tables to anon; ${addShop}`);
+    await backUp({ DATABASE_URL });
+    await rename(join(folder, 'shop.dump'), join(folder, 'old.dump'));
+    await change(`delete from orders; create table newer (id serial); revoke all on orders from anon; grant select on orders to reports;
+                  alter table orders enable row level security`);
+    await backUp({ DATABASE_URL });
+
+    const script = join(repository, 'docs/guides/operating/restore-in-place.sh');
+    const env = { PATH: `${bin}:${process.env['PATH']}`, DATABASE_URL };
+    await promisify(execFile)('sh', [script, 'old.dump', 'shop.dump'], { cwd: folder, env });
+    const state = `select description, to_regclass('newer') is null, has_table_privilege('anon', 'orders', 'select'),
+                     has_table_privilege('reports', 'orders', 'select'), relrowsecurity from orders, pg_class where relname = 'orders'`;
+    expect(await change(state)).to.equal('kettle|t|f|t|t');
+  });
+
+  describe('on a server with a self-signed certificate', () => {
+    let certificate: string;
+    let key: string;
+
+    before(async () => {
+      const data = await sql(hostUrl, 'postgres', 'show data_directory');
+      [certificate, key] = [join(data, 'server.crt'), join(data, 'server.key')];
+      const request = 'req -x509 -newkey rsa:2048 -nodes -subj /CN=localhost'.split(' ');
+      await promisify(execFile)('openssl', [...request, '-keyout', key, '-out', certificate]);
+      const { uid, gid } = await stat(data);
+      await chown(key, uid, gid);
+      await sql(hostUrl, 'postgres', 'alter system set ssl = on');
+      await sql(hostUrl, 'postgres', 'select pg_reload_conf()');
+      await until(async () => (await sql(hostUrl, 'postgres', 'show ssl')) === 'on');
+    });
+
+    /** The certificate is not for the URL's 127.0.0.1. */
+    const accepted = {
+      'the check is off': () => 'sslmode=no-verify&pgbouncer=true&statement_timeout=9000&options=-c+work_mem%3D8MB',
+      'only the CA is checked': () => `uselibpqcompat=true&sslmode=require&sslrootcert=${certificate}`,
+      'the name fits': () => 'ssl=1&host=localhost',
+    };
+    for (const [when, parameters] of Object.entries(accepted))
+      it(`accepts the shop's URL if ${when}`, async () => {
+        const { code, output } = await backUp({ DATABASE_URL: `${ownerUrl}?${parameters()}`, NODE_EXTRA_CA_CERTS: certificate });
+        expect(code, output).to.equal(0);
+      });
+
+    // With separate databases, only PostgreSQL's program connects.
+    it('checks the certificate with sslmode=require, as the shop does', async () => {
+      const env = { DATABASE_LAYOUT: '', DATABASE_URL: `${hostUrl}?sslmode=require` };
+      await expectRefusal(env, 'certificate verify failed');
+      await expectRefusal({ ...env, NODE_EXTRA_CA_CERTS: certificate }, 'does not match host name');
+    });
   });
 
   it("fails instead of leaving out a schema that has a service's table", async () => {

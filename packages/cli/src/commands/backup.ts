@@ -1,10 +1,8 @@
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-import { rootCertificates } from 'node:tls';
+import { rename, rm, writeFile } from 'node:fs/promises';
+import { resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { CommandFailure, type Terminal } from '@ordermill/console/cli';
 import type { Command } from 'commander';
@@ -66,7 +64,7 @@ const dumpDatabase = async (url: string, source: DumpSource, file: string, termi
   // pg_dump keeps the mode of an existing file, but would create one that every user can read.
   await writeFile(file, '', { flag: 'wx', mode: 0o600 });
   try {
-    await withTrustedCertificates(url, terminal, (trusting) => runClient('pg_dump', url, options, trusting));
+    await runClient('pg_dump', url, options, terminal);
   } catch (error) {
     await rm(file);
     throw error;
@@ -80,37 +78,16 @@ const checkDumpVersion = async (serverVersion: number, { env }: Terminal): Promi
     throw new CommandFailure(`pg_dump ${version} is older than the server. Install the client of PostgreSQL ${serverVersion}`);
 };
 
-/** With sslmode=verify-full, PostgreSQL's programs trust no CA by default, so they get those that the shop trusts. */
-const withTrustedCertificates = async (url: string, terminal: Terminal, work: (terminal: Terminal) => Promise<void>) => {
-  const { NODE_EXTRA_CA_CERTS, PGSSLROOTCERT } = terminal.env;
-  if (PGSSLROOTCERT || !new URL(url).searchParams.get('sslmode')?.startsWith('verify-')) return work(terminal);
-
-  const extra = NODE_EXTRA_CA_CERTS ? await readFile(NODE_EXTRA_CA_CERTS, 'utf8') : '';
-  const directory = await mkdtemp(join(tmpdir(), 'ordermill-ca-'));
-  try {
-    const file = join(directory, 'ca.pem');
-    await writeFile(file, [...rootCertificates, extra].join('\n'));
-    return await work({ ...terminal, env: { ...terminal.env, PGSSLROOTCERT: file } });
-  } finally {
-    await rm(directory, { recursive: true });
-  }
-};
-
-const runClient = async (name: string, serverUrl: string, options: readonly string[], terminal: Terminal, advice = '') => {
-  // Other users of this machine can see arguments, but not the environment.
-  const url = new URL(serverUrl);
-  const password = url.searchParams.get('password') ?? decodeURIComponent(url.password);
-  const env = { ...terminal.env, ...(password && { PGPASSWORD: password }) };
-  url.password = '';
-  // `searchParams.delete` would write the spaces of other parameters as +, which libpq does not decode.
-  const parameters = url.search.slice(1).split('&');
-  url.search = parameters.filter((parameter) => !parameter.startsWith('password=')).join('&');
-
-  const args = [`--dbname=${url.href}`, '--no-password', ...options];
-  const child = spawn(name, args, { env, stdio: 'inherit', signal: terminal.interrupted });
-  await once(child, 'exit').catch(explainMissing(name));
-  if (child.exitCode !== 0)
-    throw new CommandFailure(`No backup was made: ${name} failed (${child.signalCode ?? child.exitCode})${advice}`);
+const runClient = async (name: string, url: string, options: readonly string[], terminal: Terminal, advice = '') => {
+  // Loaded late, because the other commands need no database driver.
+  const { withLibpqConnection } = await import('../libpq-connection.js');
+  await withLibpqConnection(url, terminal.env, async ({ dbname, env }) => {
+    const args = [`--dbname=${dbname}`, '--no-password', ...options];
+    const child = spawn(name, args, { env, stdio: 'inherit', signal: terminal.interrupted });
+    await once(child, 'exit').catch(explainMissing(name));
+    if (child.exitCode !== 0)
+      throw new CommandFailure(`No backup was made: ${name} failed (${child.signalCode ?? child.exitCode})${advice}`);
+  });
 };
 
 const explainMissing =
