@@ -23,27 +23,32 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          node-version: 20
+          node-version: 26
       - run: npm run check
 
   test:
     needs: check
-    name: ${{ matrix.command }}
+    name: ${{ matrix.command }} on Node ${{ matrix.node }}
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     strategy:
       fail-fast: false
       matrix:
+        node: [26]
         command:
           - npm test
           - npm run test:long -- --shard 1/3
           - npm run test:long -- --shard 2/3
           - npm run test:long -- --shard 3/3
+        include:
+          # The oldest Node that we support.
+          - node: 20
+            command: npm test
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          node-version: 20
+          node-version: ${{ matrix.node }}
       - uses: mamba-org/setup-micromamba@v2
       - run: ${{ matrix.command }}
       - uses: actions/upload-artifact@v4
@@ -66,7 +71,7 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          node-version: 20
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v2
       - run: npm test -- ${{ matrix.step }}
 
@@ -84,5 +89,5 @@ jobs:
       # Its npm supports trusted publishing, so no token has to be stored.
       - uses: actions/setup-node@v4
         with:
-          node-version: 24
+          node-version: 26
       - run: npm run release

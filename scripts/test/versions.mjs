@@ -3,7 +3,7 @@ import { delimiter, join } from 'node:path';
 import { fromCondaForge } from '@ordermill/testbed';
 
 /** The oldest PostgreSQL that the library supports, and newer RabbitMQ and Node than most test machines have. */
-const versions = { postgres: 13, rabbitmq: 4, node: 24 };
+const versions = { postgres: 13, rabbitmq: 4, node: 26 };
 
 /** @type {() => { node: string, postgres: string, rabbitmq: string, env: NodeJS.ProcessEnv }} */
 export const provideOtherVersions = () => {

@@ -54,7 +54,8 @@ describe('Ordermill without a checkout', function () {
 
       before(async () => {
         project = await newProject(name);
-        await shell(`npm install '${await sourceOf()}'`, project);
+        // npm 12 refuses packages from git by default.
+        await shell(`npm install --allow-git=root '${await sourceOf()}'`, project);
         port = await freePort();
         system = start('start');
         await system.printed('ordermill ready');
