@@ -117,20 +117,18 @@ const checkRecord = async (database: Queries, contents: Contents, prefix?: strin
 };
 
 /** Behind a pooler, a first start of 0.8.0 could record one schema and create its tables in another. */
-const checkSchema = (recorded: string, { schema, usedSchemas, seesUsedSchema }: Contents): void => {
-  if (schema === recorded && (seesUsedSchema || usedSchemas.length === 0)) return;
-  if (usedSchemas.some((used) => used !== recorded))
+const checkSchema = (recorded: string, { schema, hasService, usedSchemas, seesUsedSchema }: Contents): void => {
+  // Before the first migration, such tables can only be the remains of an earlier shop.
+  if (schema === recorded && (seesUsedSchema || !hasService)) return;
+  if (usedSchemas.length === 1 && usedSchemas[0] === recorded)
     throw new OtherShop(
-      `The shop has recorded the schema "${recorded}", but it has tables in "${usedSchemas.join('" and "')}", and the search_path of the ` +
-        `role begins with "${schema ?? ''}". To repair the shop, see docs/upgrading.md#a-shop-that-080-left-half-started`,
+      `The shop's tables are in the schema "${recorded}", but the search_path of the role does not begin with it. Run this as ` +
+        `that role: alter role current_user set search_path = ${pg.escapeIdentifier(recorded)}`,
     );
-  const finding =
-    usedSchemas.length > 0
-      ? `The shop's tables are in the schema "${recorded}"`
-      : `The shop has no tables yet, and has recorded the schema "${recorded}"`;
+  const tables = usedSchemas.length === 0 ? 'no tables yet' : `tables in "${usedSchemas.join('" and "')}"`;
   throw new OtherShop(
-    `${finding}, but the search_path of the role does not begin with it. Run this as that role: ` +
-      `alter role current_user set search_path = ${pg.escapeIdentifier(recorded)}`,
+    `The shop has recorded the schema "${recorded}", but it has ${tables}, and the search_path of the role begins with ` +
+      `"${schema ?? ''}". To repair the shop, see docs/upgrading.md#a-shop-that-080-left-half-started`,
   );
 };
 

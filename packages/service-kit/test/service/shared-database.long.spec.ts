@@ -149,6 +149,11 @@ describe('A shop in one database', () => {
       expect(await run(`select from pg_tables where schemaname = 'public'`)).to.deep.equal([]);
     });
 
+    it('starts beside the remains of an earlier shop in another schema', async () => {
+      await run('create schema old; create table old.ordermill_migrations ()');
+      expect([await start(), await start()]).to.deep.equal([url, url]);
+    });
+
     it('uses one schema behind a pooler whose server connections have different paths', async function () {
       programOrSkip(this, 'pgbouncer');
       const pooler = await startPgbouncer(url, 'transaction', 'server_round_robin = 1');
