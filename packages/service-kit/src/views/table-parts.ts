@@ -84,6 +84,7 @@ const selectParts = `
   ), own (classid, objid) as (
     select classid, objid from parts
     union select tableoid, oid from pg_attrdef where adrelid = to_regclass($1)
+    union select tableoid, oid from pg_trigger where tgrelid = to_regclass($1) and tgisinternal
   ), others (kind, key, label) as (
     select 'link', concat_ws(' ', key, deptype, refclassid, refobjid, refobjsubid), 'link to ' || pg_describe_object(refclassid, refobjid, refobjsubid)
     from parts join pg_depend using (classid, objid, objsubid)

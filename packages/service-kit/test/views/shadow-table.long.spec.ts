@@ -90,6 +90,7 @@ describe('The table that replaces a view', () => {
     'a publication': 'create publication feed for table accounts; alter table accounts replica identity full',
     'a publication of all tables': 'reset role; create publication feed for all tables',
     'the roles of its indexes': 'alter table accounts replica identity using index accounts_name_key, cluster on accounts_pkey',
+    'a deferrable constraint': 'alter table accounts add constraint later unique (balance) deferrable',
     'storage options': 'alter table accounts set unlogged, set (fillfactor = 70, toast.autovacuum_enabled = off)',
     comments: `comment on table accounts is 'it''s'; comment on column accounts.name is 'b'; comment on type accounts is 'c';
                comment on index accounts_pkey is 'd'; comment on constraint accounts_pkey on accounts is 'e'`,
