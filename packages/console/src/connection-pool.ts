@@ -20,7 +20,7 @@ export class ConnectionPool {
       query_timeout: milliseconds.query,
       application_name: 'ordermill operations',
       Client: PoolerClient,
-      onConnect: (client) => (client as PoolerClient).pinSearchPath(),
+      verify: (client, done) => void (client as unknown as PoolerClient).pinSearchPath().then(() => done(), done),
     });
     // A lost connection shows in its next statement.
     this.pool.on('error', () => undefined);
