@@ -10,6 +10,7 @@ import type { Parameter } from '../../postgres/sql.js';
 import type { ClaimLoop, Source } from '../../queue/claim-loop.js';
 import { withoutData } from '../../transports/rabbitmq/encode.js';
 import { routedMessageOf } from '../../transports/routed-message.js';
+import { BacklogShare } from './backlog-share.js';
 import {
   type Addressed,
   checkHandlers,
@@ -93,12 +94,13 @@ export class Replayer implements Source {
 /**
  * Sends one replay while its claim lasts.
  *
- * - New events come first. It begins when the relay has passed its events, and sends a page only while the consumer's queue is short.
+ * - New events come first. It begins when the relay has passed its events, and sends full pages only while the consumer's queue is short.
  * - The stored position passes only confirmed events. After a crash or an error some are sent again, and the inbox removes them.
  */
 class RunningReplay {
   private readonly stopping = new AbortController();
   private readonly prefix: ConfirmedPrefix<Pick<ReplayChange, 'position' | 'sent'>>;
+  private readonly share: BacklogShare;
   private readonly failures: unknown[] = [];
   /** How far the log was read, and how many events were sent up to there. */
   private read: Pick<ReplayChange, 'position' | 'sent'>;
@@ -115,6 +117,7 @@ class RunningReplay {
     const { position, sent, error } = replay;
     this.read = { position, sent };
     this.prefix = new ConfirmedPrefix(this.read);
+    this.share = new BacklogShare(options.database, replay.to);
     this.reason = error;
   }
 
@@ -152,9 +155,9 @@ class RunningReplay {
     await this.findRoute();
     await this.waitFor(() => this.lookAtRelay());
     while (BigInt(this.read.position) < BigInt(last)) {
-      const { route, window } = await this.waitFor(() => this.lookAtQueue());
+      const { route, window, share = window - route.waiting } = await this.waitFor(() => this.lookAtQueue());
       const at = performance.now();
-      const page = await readReplayPage(database, this.replay, this.read.position, window - route.waiting);
+      const page = await readReplayPage(database, this.replay, this.read.position, Math.min(share, windows.largest));
       await this.checkInbox(page);
       await this.save();
       this.throwIfStopped();
@@ -164,6 +167,7 @@ class RunningReplay {
       const { length } = page.entries;
       if (length === 0) continue;
       this.reason = null;
+      this.share.reset();
       this.previous = { at, waiting: route.waiting + length, window };
       // Limit the rate, in case the consumer's backlog is not visible from here.
       await pausedFor(Math.max(0, at + length * milliseconds.perEvent - performance.now()), signal);
@@ -236,7 +240,8 @@ class RunningReplay {
     );
   }
 
-  private async lookAtQueue(): Promise<{ readonly route: Route; readonly window: number } | Obstacle> {
+  /** `share` is present if the queue is too long for the window, and is how many events may join it. */
+  private async lookAtQueue(): Promise<{ readonly route: Route; readonly window: number; readonly share?: number } | Obstacle> {
     const { to } = this.replay;
     const { span } = this.prefix;
     if (span >= maxUnconfirmed.events || this.unconfirmed.bytes >= maxUnconfirmed.bytes)
@@ -244,6 +249,8 @@ class RunningReplay {
     const route = await this.findRoute();
     const window = this.windowAt(route.waiting);
     if (route.waiting <= Math.min(window, this.previous?.window ?? window) / 2) return { route, window };
+    const share = await this.share.observe(route.waiting);
+    if (share > 0) return { route, window, share };
     return new Obstacle(route.waiting, `Events are waiting in the queue of ${to}. Check that it runs and is not paused`);
   }
 

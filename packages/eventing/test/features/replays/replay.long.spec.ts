@@ -133,6 +133,34 @@ describe('replay', () => {
     );
   });
 
+  // The count of a queue in the database ends at 2,000.
+  for (const [transport, backlog] of [
+    ['on RabbitMQ', 80],
+    ['on PostgreSQL', 2_100],
+  ] as const)
+    it(`advances beside a steady backlog without flooding it, ${transport}`, async function () {
+      const services = await create(this, transport);
+      const shop = await shopWith(services, subjects(20));
+      const search = services.open({ service: 'search' });
+      let isSteady = true;
+      // Each event that the consumer takes is replaced by a new one.
+      search.consumer('index', { concurrency: 1, prefetch: 1 }).on('thing.*', async (event, tx) => {
+        if (event.type === 'thing.made') await writeEffect(event, tx);
+        else if (isSteady) await services.publish(shop, ['next-'], 'thing.seen');
+        await tx.query('select pg_sleep(0.02)');
+      });
+      await search.start();
+      await search.pause('index');
+      await services.publish(shop, subjects(backlog, 'waiting'), 'thing.seen');
+      await until(async () => (await shop.status()).pending === 0);
+      const replaying = shop.replay(request);
+      expect((await untilReplay(services, /Events are waiting/))[0]).to.include({ sent: 0 });
+      await search.resume('index');
+      expect(await replaying).to.include({ sent: 20 });
+      isSteady = false;
+      expect(await countOf(services, 'inbox')).to.be.at.least(30);
+    });
+
   it('goes on after kill -9, and lets a second replay to the consumer wait', async function () {
     const services = await create(this, 'on PostgreSQL');
     const texts = subjects(105);

@@ -1,0 +1,55 @@
+import type { Queryable } from '../../core/database-client.js';
+import { textOfTime } from '../../outbox/log-mark.js';
+
+const milliseconds = { betweenPages: 2_000 };
+const maxCounted = 1_000;
+
+/**
+ * Lets a replay advance beside a backlog that never ends: it may add one event for every two that the consumer takes. So a replay cannot flood a
+ * slow consumer, and sends nothing to one that is paused or stopped.
+ */
+export class BacklogShare {
+  private taken = 0;
+  private lastWaiting = 0;
+  private sinceMs = performance.now();
+  /** A time of the database. */
+  private handledUntil: string | null = null;
+
+  constructor(
+    private readonly database: Queryable,
+    private readonly consumer: string,
+  ) {}
+
+  /** Call this with each count of the consumer's queue. Resolves with the number of events that the replay may send now. */
+  async observe(waiting: number): Promise<number> {
+    this.taken += Math.max(0, this.lastWaiting - waiting);
+    this.lastWaiting = waiting;
+    if (performance.now() - this.sinceMs < milliseconds.betweenPages) return 0;
+
+    this.sinceMs = performance.now();
+    this.taken = Math.max(this.taken, await this.countHandled());
+    return Math.floor(this.taken / 2);
+  }
+
+  /** Call this when a page was sent. */
+  reset(): void {
+    this.taken = 0;
+    this.lastWaiting = 0;
+    this.sinceMs = performance.now();
+    this.handledUntil = null;
+  }
+
+  /**
+   * A count does not fall while as many events arrive as leave, and that of a long queue in the database is capped. So this also counts the
+   * consumer's new inbox records, if they are in this database. The first call after a page only notes the time.
+   */
+  private async countHandled(): Promise<number> {
+    const [row] = await this.database.query<{ count: number | string; now: string }>({
+      text: `select count(*)::integer as count, ${textOfTime('now()')} as now from (
+               select from eventing.inbox where service = $1::text and handled_at > (select $2::text::timestamptz) limit ${maxCounted}) handled`,
+      values: [this.consumer, this.handledUntil ?? 'infinity'],
+    });
+    this.handledUntil ??= row?.now ?? null;
+    return Number(row?.count ?? 0);
+  }
+}
