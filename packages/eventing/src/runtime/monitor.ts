@@ -16,6 +16,7 @@ const milliseconds = { broker: 1_000, count: 1_500, look: 3_000 };
 export class Monitor {
   private readonly missing: MissingConsumers;
   private readonly lastInQueue = new Map<RunningConsumer, number>();
+  private readonly pendingCounts = new Map<RunningConsumer, Promise<number>>();
   // These two are batched, so that the consumers of a service share one statement.
   private readonly countStored = batched((names: readonly string[]) => countWaiting(this.service.log.database, names));
   private readonly readWaitingMs = batched((names: readonly string[]) =>
@@ -127,8 +128,15 @@ export class Monitor {
     return withDeadline(sum, milliseconds.broker, () => null).catch(() => null);
   }
 
+  /** During a broker outage, a count waits for the connection and outlasts its callers' deadlines. Later callers share it, so that counts do not pile up. */
+  private countInQueue(consumer: RunningConsumer): Promise<number> {
+    const count = this.pendingCounts.get(consumer) ?? this.askBus(consumer).finally(() => this.pendingCounts.delete(consumer));
+    this.pendingCounts.set(consumer, count);
+    return count;
+  }
+
   /** A shrinking queue is not a backlog, because another instance is reading it. */
-  private async countInQueue(consumer: RunningConsumer): Promise<number> {
+  private async askBus(consumer: RunningConsumer): Promise<number> {
     const count = (await consumer.bus?.waiting(consumer.definition.name)) ?? 0;
     const isBacklog = count > 0 && count >= (this.lastInQueue.get(consumer) ?? 0);
     consumer.engine.watchdog.sawBacklog('queue', isBacklog ? 0 : undefined);

@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
 import type { ConnectionOptions as TlsOptions } from 'node:tls';
 import type { ChannelModel } from 'amqplib';
@@ -60,6 +61,7 @@ export class RabbitMqEventBus extends EventBus {
   /** Throws TypeError when a URL is not valid. */
   constructor(private readonly options: RabbitMqOptions) {
     super();
+    setMaxListeners(0, this.closing.signal); // during an outage, the count of each consumer waits for the connection
     this.declaration = new Declaration(options.topology, this.onError);
     this.publishing = this.connect('publisher', (model) => this.declaration.declare(model));
     this.publisher = new Publisher({
