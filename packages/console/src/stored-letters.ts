@@ -115,7 +115,7 @@ const expectRunning = async (database: ServiceDatabase, consumer: string): Promi
 
 const deleteLetters = (database: Queryable, ids: readonly string[]): Promise<readonly { readonly id: string }[]> =>
   database.query({
-    text: 'delete from eventing.dead_letters where letter_id = any($1::text::uuid[]) returning letter_id::text as id',
+    text: 'delete from eventing.dead_letters where letter_id = any($1::uuid[]) returning letter_id::text as id',
     values: [`{${ids.join()}}`],
   });
 

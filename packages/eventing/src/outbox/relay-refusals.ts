@@ -2,7 +2,7 @@ import { pauseBefore } from '../core/background.js';
 import { groupBy } from '../core/collections.js';
 import type { CloudEvent } from '../core/event.js';
 import { RefusedEvent } from '../core/ports.js';
-import { storable } from '../postgres/sql.js';
+import { arrayIn, storable } from '../postgres/sql.js';
 import type { LogEntry } from './log.js';
 import { pageAt } from './log-scan.js';
 import { type EventRow, toCloudEvent } from './outbox.js';
@@ -120,7 +120,7 @@ export class Refusals {
     });
     const positions = due.flatMap(({ position, stored }) => (Number(stored) === 1 ? position : []));
     const page = await database.query<EventRow & { position: string }>({
-      text: pageAt('$1::text::bigint[]'),
+      text: pageAt(arrayIn('$1', 'bigint')),
       values: [`{${positions.join()}}`],
     });
     const events = new Map(page.map((row) => [row.position, row]));

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { identityOf } from '../core/codec.js';
 import type { Queryable } from '../core/database-client.js';
 import { DeadLetterStore, type Envelope, type Failure, type Message } from '../core/ports.js';
-import { storable } from '../postgres/sql.js';
+import { arrayIn, storable } from '../postgres/sql.js';
 import { base64Of, envelopeOf } from './stored-messages.js';
 
 /** What the table eventing.dead_letters keeps of a failure. `storeDeadLetter` and `JobStore.deadLetter` pass it as JSON. */
@@ -60,7 +60,7 @@ export const moveLettersToJobs = async (
   const earlier = `json_build_object('tries', tries, 'firstFailedAt', floor(extract(epoch from first_failed_at) * 1000), 'letterId', letter_id)`;
   const rows = await database.query<{ id: string; tracks: number | string }>({
     text: `with moved as (
-             delete from eventing.dead_letters where service = $1::text and letter_id = any ($2::text::uuid[]) returning *)
+             delete from eventing.dead_letters where service = $1::text and letter_id = any (${arrayIn('$2', 'uuid')}) returning *)
            insert into eventing.jobs (consumer, due, event_id, type, subject, body, envelope)
            select service, now() + row_number() over (order by id) * interval '1 microsecond',
              coalesce($4::text, event_id, ''), coalesce($5::text, type, ''), coalesce($6::text, subject, ''),
@@ -79,7 +79,7 @@ export const moveLettersToJobs = async (
     await database.query({
       text: `update eventing.jobs
              set source = (select source from eventing.job_results where event_id = jobs.event_id and consumer = jobs.consumer and state = 'failed' limit 1)
-             where id = any (array(select id from eventing.jobs where id = any ($1::text::uuid[]) and source is null for update skip locked))`,
+             where id = any (array(select id from eventing.jobs where id = any (${arrayIn('$1', 'uuid')}) and source is null for update skip locked))`,
       values: [`{${rows.map(({ id }) => id).join()}}`],
     });
   return rows.length;

@@ -1,7 +1,7 @@
 import { serviceOf } from '../../core/consumer-names.js';
 import { isOpen, type Queryable } from '../../core/database-client.js';
 import { type CloudEvent, timerSource } from '../../core/event.js';
-import { hashOf, storable } from '../../postgres/sql.js';
+import { arrayIn, hashOf, storable } from '../../postgres/sql.js';
 import { keyPrefixOf } from './names.js';
 import { isSaga, type SagaRow } from './saga-rows.js';
 import { isBeingOffered } from './stored-sagas.js';
@@ -27,7 +27,7 @@ const offeredAhead = 10;
 const turnMs = 1_000;
 
 /** SQL: the third parameter is `idsOf`. */
-const areAmong = `${isSaga} and id = any ($3::text::uuid[]) and ${isOpen}`;
+const areAmong = `${isSaga} and id = any (${arrayIn('$3', 'uuid')}) and ${isOpen}`;
 const idsOf = (events: readonly EarlyEvent[]): string => `{${events.map(({ id }) => id).join()}}`;
 
 /** The same for each copy of an event, and unique over all subjects. Timers can share the id that `schedule` was given. */
