@@ -1,4 +1,4 @@
--- The schema eventing at version 10, for reading. To create or update it, run: npx @ordermill/eventing migrate
+-- The schema eventing at version 11, for reading. To create or update it, run: npx @ordermill/eventing migrate
 --
 -- This file is generated from a migrated database, and its comments come from docs/reference/tables-and-headers.md. To regenerate it, run:
 -- UPDATE_SCHEMA=true npx mocha packages/eventing/test/postgres/schema.int.spec.ts --grep schema.sql
@@ -505,6 +505,24 @@ create table eventing.erased_events (
 );
 create index erased_events_erased_at on eventing.erased_events (erased_at);
 
+-- The events that wait in a retry or dead-letter queue on RabbitMQ, and when they are due, so that they do not look lost.
+create table eventing.retries (
+  source text not null,
+  id text not null,
+  service text not null,
+  event_type text not null,
+  event_time timestamptz not null,
+  kind text not null,
+  deliveries integer not null,
+  first_failed_at timestamptz not null,
+  sent_at timestamptz not null,
+  due_at timestamp(3) with time zone not null,
+  latest_due_at timestamp(3) with time zone not null,
+  constraint retries_pkey primary key (source, id, service)
+);
+create index retries_latest_due_at on eventing.retries (latest_due_at);
+create index retries_of_consumer on eventing.retries (service, latest_due_at, source, id);
+
 -- For the console: how far each consumer was checked for lost events, and the positions of those that it lacks.
 create table eventing.consumer_accounts (
   consumer text not null,
@@ -644,4 +662,4 @@ create constraint trigger on_timer_request after insert on eventing.timer_reques
   when ((new.id <> '00000000-0000-0000-0000-000000000000'::uuid))
   execute function eventing.on_timer_request();
 
-insert into eventing.schema_versions (version) select generate_series(1, 10);
+insert into eventing.schema_versions (version) select generate_series(1, 11);

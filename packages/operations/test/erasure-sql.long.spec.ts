@@ -24,6 +24,7 @@ const exempt: Readonly<Record<string, string>> = {
   'job_results.state': 'A status.',
   'sagas.history': 'Only steps, times, and the types and ids of events.',
   bindings: 'Settings.',
+  retries: 'The ids, sources and types of events, and times.',
   consumer_accounts: 'Positions in logs, times, and the ids of events.',
   consumers: 'Settings.',
   instances: 'Settings.',

@@ -32,11 +32,9 @@ export class LossReports {
     await Promise.all(databases.map((database) => database.close()));
   }
 
-  /** The events that were listed although their consumer lost nothing. Beside a real loss, a list may include waiting events. */
+  /** The events that were listed although the stray consumer did not take them. */
   listFalseAlarms(): readonly string[] {
-    const consumerOf = (key: string): string | undefined => key.split(' ')[0];
-    const robbed = new Set([...this.system.strayConsumer.taken.keys()].map(consumerOf));
-    return [...this.listedAt.keys()].filter((key) => !robbed.has(consumerOf(key)));
+    return [...this.listedAt.keys()].filter((key) => !this.system.strayConsumer.taken.has(key));
   }
 
   /** How long it took to list each of these losses. Those that the end of the load cut short, before the promised time, are left out. */

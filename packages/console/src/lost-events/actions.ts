@@ -3,10 +3,11 @@ import type { AcceptLossBody, AcceptLossResponse, ResendLostBody, ResendLostResp
 import { type EventKey, matchesTopic, messageOf, readEventKeys, storeReplaysOf } from '@ordermill/eventing/internal';
 import { DomainError } from '@ordermill/kernel';
 import { lacksRight } from '../service-database.js';
-import { type Entry, keyOf, markEntries } from './missing-events.js';
+import { type Entry, keyOf } from './missing-events.js';
 import type { LossChecker } from './loss-checker.js';
 import { counted, type Finding, readFindings } from './findings.js';
 import { isRemembered, readSubscription } from './subscription.js';
+import { withState } from './verdict.js';
 import { keepUnhandled, searchTables } from './whereabouts.js';
 
 export const resendLostEvents = async (
@@ -62,10 +63,10 @@ const resend = async (finding: Finding, namespace: string, eventId: string | und
   const subscription = await readSubscription(store.database, store.consumer, namespace);
   if (!subscription) return 0;
   // Since the last check, an event may have been erased, its handler removed, or its record forgotten by the inbox.
-  const { dropped } = await searchTables(subscription, { database: publisher, clockOffsetMs: 0 }, unhandled);
+  const tracesOf = await searchTables(subscription, { database: publisher, clockOffsetMs: 0 }, unhandled);
   const hasHandler = ({ type }: EventKey): boolean => subscription.bindings.some(({ pattern }) => matchesTopic(pattern, type));
   const events = unhandled.filter(
-    (event) => !dropped.has(event.position) && hasHandler(event) && isRemembered(event, subscription),
+    (event) => !tracesOf(event).has('dropped') && hasHandler(event) && isRemembered(event, subscription),
   );
   if (events.length === 0) return 0;
 
@@ -77,7 +78,9 @@ const resend = async (finding: Finding, namespace: string, eventId: string | und
       tx,
     );
   });
-  await store.update((missing) => markEntries(missing, entriesOf(finding, events), 'resent'));
+  const resent = new Set(entriesOf(finding, events).map(keyOf));
+  const mark = (entry: Entry): Entry => (resent.has(keyOf(entry)) ? withState(entry, 'resent', Date.now()) : entry);
+  await store.update((missing) => ({ ...missing, entries: missing.entries.map(mark) }));
   return events.length;
 };
 

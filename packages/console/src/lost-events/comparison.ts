@@ -1,238 +1,179 @@
-import { type EventKey, findCheckpointBefore, readEventKeys, readPublishedKeys } from '@ordermill/eventing/internal';
-import type { RabbitMqBroker } from '../rabbitmq/broker.js';
-import {
-  type MissingEvents,
-  afterReadingLetters,
-  afterSighting,
-  checksUntilLost,
-  type Entry,
-  isLost,
-  keyOf,
-  markEntries,
-  maxEntries,
-  type Sighting,
-} from './missing-events.js';
-import { findBeginning, isExpected, isRemembered, type Publisher, type Subscription } from './subscription.js';
-import { addSample, countRetries, findNewLosses, findUndecided } from './verdict.js';
-import { continueWatch, isWatchedFromStart, type Lists, readLists } from './watch.js';
-import { findLastDelivery, keepUnhandled, readTraffic, searchTables, type Traffic } from './whereabouts.js';
+// One check of one consumer. It finds out how far the consumer has come, collects the events up to there that the inbox lacks, and looks for each
+// of them. verdict.ts then decides which are lost.
+import { isDeepStrictEqual } from 'node:util';
+import type { ConsumerView, Instances, Queue } from './consumer-view.js';
+import { LogFollower } from './log-follower.js';
+import { checksUntilLost, checksUntilWarning, type Entry, keyOf, maxEntries, type MissingEvents } from './missing-events.js';
+import type { Whereabouts } from './publisher-view.js';
+import { judge, type Sighting, type Situation } from './verdict.js';
 
-interface ComparisonOptions {
-  readonly subscription: Subscription;
-  /** The publishers that reach the consumer and can be read now. The entries of all others stay as they are. */
-  readonly publishers: readonly Publisher[];
-  /** Undefined for a consumer that does not use RabbitMQ. */
-  readonly broker: RabbitMqBroker | undefined;
-  /** The time between two checks of one console. */
-  readonly intervalMs: number;
-}
+/** After a restart, RabbitMQ can hide due retries for 180 seconds. That is nine checks, and one more is the margin. */
+const hiddenChecks = 10;
 
-/** What one check has read of the broker and the instances. */
-interface Check extends Pick<Sighting, 'isConclusive'> {
-  readonly traffic: Traffic;
-  readonly lists: Lists;
-}
-
-/** With more waiting messages than this, a check that cannot be conclusive is not worth its load on the database. */
-const maxWaiting = 1_000;
-/** Events that wait in a table are safe from the broker. So a record forgets those beyond this number, and a backlog there cannot fill it. */
-const maxStored = 10_000;
-/** How long one check reads the log of one publisher. The next check continues there. */
-const maxReadMs = 5_000;
-
-/** One check of one consumer: the logs of its publishers minus its inbox. */
 export class Comparison {
-  /** The event ids of the entries that this check has looked for, by `keyOf`. */
-  private readonly eventIds = new Map<string, string>();
+  /** The record as this check has changed it so far. */
+  private record: MissingEvents;
+  /** One for each publisher that can be read now. The entries of all others stay as they are. */
+  private followers: readonly LogFollower[] = [];
 
-  constructor(private readonly options: ComparisonOptions) {}
+  /** `intervalMs` is the time between two checks of one console. */
+  constructor(
+    private readonly consumer: ConsumerView,
+    private readonly stored: MissingEvents,
+    private readonly intervalMs: number,
+  ) {
+    this.record = stored;
+  }
 
-  /** Adds new events last, because the length of the queue says nothing about events that were published after it was read. */
-  async run(stored: MissingEvents): Promise<MissingEvents> {
-    const { subscription, publishers, broker, intervalMs } = this.options;
-    const lists = await readLists(subscription);
-    let missing = continueWatch(stored, lists, publishers);
-    if (missing.entries.length > 0) {
-      const traffic = await readTraffic(subscription, broker);
-      // Several consoles must not judge much sooner than one.
-      const isDue = Math.abs(traffic.at - (missing.samples?.at(-1)?.at ?? 0)) >= 0.75 * intervalMs;
-      const isConclusive = isDue && traffic.isAttached && lists.isKnown;
-      if (!isConclusive && traffic.waiting > maxWaiting) return stored;
-      missing = await this.judgeEntries(missing, { traffic, lists, isConclusive });
+  /** Resolves with the new record. */
+  async run(): Promise<MissingEvents> {
+    const { consumer, stored } = this;
+    // A verdict takes several checks, and a second console must not make it come much sooner.
+    const isTooSoon = Math.abs(consumer.now() - stored.judgedAt) < 0.75 * this.intervalMs;
+    if (isTooSoon) return stored;
+
+    // The bookmarks come first, because an empty queue says nothing about events that were published after its length was read.
+    this.followers = await Promise.all(consumer.publishers.map((view) => LogFollower.resume(view, stored)));
+    for (const follower of this.followers) await follower.takeBookmark();
+
+    const instances = await consumer.readInstances();
+    if (instances) {
+      const queue = await consumer.readQueue();
+      await this.noteInstances(instances);
+      await this.noteProgress(queue);
+      await this.collectEntries();
+      await this.judgeEntries(queue, instances);
     }
-    for (const publisher of publishers) missing = await this.addNewEvents(missing, publisher, lists);
-    // The record of a consumer that lacks nothing does not change by itself, so an idle system writes nothing.
-    return missing.entries.length > 0 ? { ...missing, watchedAt: lists.readAt } : { ...missing, samples: [] };
+    return this.finish();
   }
 
-  private async judgeEntries(stored: MissingEvents, check: Check): Promise<MissingEvents> {
-    const { publishers, intervalMs } = this.options;
-    const { traffic, lists } = check;
-    let missing = traffic.isEmpty ? { ...stored, deliveredUntil: traffic.at } : stored;
-    for (const publisher of publishers) missing = await this.lookForEntries(missing, publisher, check);
-    // A console that reads none of the publishers must not use up the turn of one that does.
-    if (!check.isConclusive || this.eventIds.size === 0) return missing;
+  private async noteInstances({ epoch, recordsRetries }: Instances): Promise<void> {
+    const now = this.consumer.now();
+    if (epoch !== this.record.epoch) this.update({ epoch, disturbedAt: now });
 
-    const { at, waiting, retries, deadLetters } = traffic;
-    const { unlisted } = lists;
-    const { deliveredUntil = 0 } = missing;
-    missing = addSample(missing, { at, waiting, retries, deadLetters, unlisted, deliveredUntil }, intervalMs);
-    const unseen = [...missing.unseen, countRetries(traffic) + unlisted].slice(-checksUntilLost);
-    missing = { ...missing, judgedAt: at, unseen };
-    // Each read counts as a delivery of every dead letter, so the queue is read only before an alarm, or if letters may have left it.
-    const isAlarmNear =
-      this.findLosses(missing).length > 0 ||
-      (findUndecided(missing).length > 0 && traffic.deadLetters !== missing.letters.length);
-    if (isAlarmNear || haveLettersChanged(missing, traffic)) missing = await this.lookInDeadLetters(missing, traffic);
-    return markEntries(missing, this.findLosses(missing), 'lost');
+    const { unrecordedUntil } = this.record;
+    const isFirstCheck = unrecordedUntil === undefined;
+    if (!recordsRetries) this.update({ unrecordedUntil: null });
+    else if (unrecordedUntil === null) this.update({ unrecordedUntil: now });
+    else if (isFirstCheck) this.update({ unrecordedUntil: (await this.consumer.hasRunEarlierRelease()) ? now : 0 });
   }
 
-  /** Leaves out the entries of publishers that are down, because they may have been handled since they were last looked for. */
-  private findLosses(missing: MissingEvents): readonly Entry[] {
-    const entries = missing.entries.filter((entry) => this.eventIds.has(keyOf(entry)));
-    return findNewLosses({ ...missing, entries }, this.options.intervalMs);
+  /** The consumer has passed the present if its queue is empty, and otherwise the time at which its newest handled event was appended. */
+  private async noteProgress(queue: Queue): Promise<void> {
+    const { entries, handledUntil = 0 } = this.record;
+    const suspects = entries.filter(({ state }) => state === 'suspect');
+    if (queue.isEmpty) this.update({ passedAt: queue.readAt });
+    if (queue.isEmpty && suspects.length === 0) return;
+
+    const handled = await this.consumer.readNewestHandled(handledUntil);
+    let { passedAt = 0 } = this.record;
+    for (const follower of this.followers) {
+      const appendedAt = await follower.locateNewest(handled.events, suspects);
+      passedAt = Math.max(passedAt, appendedAt ?? 0);
+    }
+    this.update({ passedAt, handledUntil: handled.until });
   }
 
-  /** Removes the entries that were handled or dropped, or can no longer be judged, and notes where the others are. */
-  private async lookForEntries(
-    stored: MissingEvents,
-    publisher: Publisher,
-    { lists, isConclusive }: Check,
-  ): Promise<MissingEvents> {
-    const { subscription } = this.options;
-    const { database } = publisher;
-    const own = new Map(
-      stored.entries.filter((entry) => entry.publisher === database.service).map((entry) => [entry.position, entry]),
+  /** An event enters the queue when it is published, and again when its retry is due. Both kinds are collected once the consumer has passed them. */
+  private async collectEntries(): Promise<void> {
+    const { passedAt = 0 } = this.record;
+    const entries = new Map(this.record.entries.map((entry) => [keyOf(entry), entry]));
+    for (const follower of this.followers) {
+      const room = maxEntries - entries.size;
+      if (room <= 0) break;
+      const events = await follower.collectEvents(passedAt, room);
+      const retries = await follower.collectRetries(passedAt - this.hiddenMs);
+      for (const entry of [...events, ...retries]) if (!entries.has(keyOf(entry))) entries.set(keyOf(entry), entry);
+    }
+    this.update({ entries: [...entries.values()] });
+  }
+
+  private async judgeEntries(queue: Queue, instances: Instances): Promise<void> {
+    const readsLetters = this.shouldReadLetters(queue);
+    const isReadable = ({ publisher }: Entry): boolean => this.followers.some(({ view }) => view.service === publisher);
+    const isLookedFor = (entry: Entry): boolean => isReadable(entry) && (readsLetters || entry.state !== 'dead letter');
+    const untouched = this.record.entries.filter((entry) => !isLookedFor(entry));
+
+    const missing = await this.lookFor(this.record.entries.filter(isLookedFor));
+    const letterIds = readsLetters ? await this.identifyLetters(queue, missing) : new Set<string>();
+    const situation = this.describeSituation(instances);
+    const judged = missing.map((one) => judge(one.entry, { ...one, place: findPlace(one, instances, letterIds) }, situation));
+    this.update({ entries: [...untouched, ...judged] });
+  }
+
+  /** Leaves out the events that need no more watching, because they are handled, safe in a table, or will be collected again as retries. */
+  private async lookFor(entries: readonly Entry[]): Promise<readonly Whereabouts[]> {
+    const missing: (readonly Whereabouts[])[] = [];
+    for (const { view, trail } of this.followers) {
+      const own = entries.filter(({ publisher }) => publisher === view.service);
+      const found = await view.search(own, trail);
+      missing.push(found.filter(({ collectableAt = 0 }) => collectableAt <= trail.retriesReadUntil));
+    }
+    return missing.flat();
+  }
+
+  /** Each read counts as a delivery of every dead letter. So the queue is read only if its length has changed, or just before a report. */
+  private shouldReadLetters(queue: Queue): boolean {
+    const { entries, letters } = this.record;
+    if (entries.length > 0 && queue.deadLetters !== letters.length) return true;
+    return entries.some(
+      ({ state, checks, doubts }) => state === 'suspect' && (checks === checksUntilLost - 1 || doubts === checksUntilWarning - 1),
     );
-    if (own.size === 0) return stored;
+  }
 
-    const logged = await readEventKeys(database, database.service, [...own.keys()]);
-    // A deploy that changes a route does not end a loss that was already reported.
-    const lost = new Set([...own.values()].filter(isLost).map(({ position }) => position));
-    const expected = logged.filter((event) =>
-      lost.has(event.position) ? isRemembered(event, subscription) : isExpected(event, publisher, subscription),
+  /** Resolves with the event ids of the dead letters. If the queue cannot be read, only the letters that instances have recorded are known. */
+  private async identifyLetters(
+    { deadLetters: length }: Queue,
+    missing: readonly Whereabouts[],
+  ): Promise<ReadonlySet<string | null>> {
+    const ids = await this.consumer.readDeadLetterIds();
+    const recorded = length > 0 ? missing.filter(({ wasDeadLettered }) => wasDeadLettered) : [];
+    this.update({ letters: { length, unread: ids ? 0 : Math.max(0, length - recorded.length) } });
+    return ids ?? new Set(recorded.map(({ id }) => id));
+  }
+
+  private describeSituation({ unlisted }: Instances): Situation {
+    const now = this.consumer.now();
+    const { passedAt = 0, disturbedAt = now, unrecordedUntil, letters } = this.record;
+    return {
+      now,
+      passedAt,
+      disturbedAt,
+      unrecordedUntil: unrecordedUntil ?? Infinity,
+      maxRetryMs: this.consumer.maxRetryMs,
+      hiddenMs: this.hiddenMs,
+      hasUnidentified: unlisted > 0 || letters.unread > 0,
+    };
+  }
+
+  private finish(): MissingEvents {
+    const { stored } = this;
+    const cursors = Object.fromEntries(this.followers.map(({ view, cursor }) => [view.service, cursor]));
+    const trails = new Map(
+      [...(stored.trails ?? []), ...this.followers.map(({ trail }) => trail)].map((one) => [one.publisher, one]),
     );
-    const unhandled = await keepUnhandled(subscription, expected);
-    const handled = without(expected, unhandled);
-    const missing = await this.noteDeliveries(stored, publisher, handled);
-    const entries = missing.entries.filter((entry) => entry.publisher !== database.service);
-    if (unhandled.length === 0) return { ...missing, entries };
+    this.update({ cursors: { ...stored.cursors, ...cursors }, trails: [...trails.values()] });
 
-    const tables = await searchTables(subscription, publisher, unhandled);
-    const isReplaying = lost.size > 0 && (await isSendingAgain(publisher, subscription));
-    // A retry does not show how far the consumer has come.
-    const head = handled.find(({ position }) => own.get(position)?.returned !== 'yes');
-    const overtaken = head && findOvertaken(expected, head);
-    let storedCount = 0;
-    for (const event of unhandled) {
-      const { position, id, time } = event;
-      const entry = own.get(position);
-      // After a restore of the publisher, the position can belong to another event.
-      if (entry?.time !== time || tables.dropped.has(position)) continue;
-      const place = tables.stored.has(position) ? 'stored' : findInLists(id, lists);
-      if (place === 'stored') storedCount += 1;
-      if (place === 'stored' && storedCount > maxStored) continue;
-
-      // If no handled event shows the consumer's progress, the earlier answer stays: a suspect has checks only once it has left the queue.
-      const isOvertaken = overtaken ? overtaken.has(position) : entry.checks > 0;
-      const hasLeftQueue = isOvertaken || (entry.since ?? Infinity) < (missing.deliveredUntil ?? 0);
-      this.eventIds.set(keyOf(entry), id);
-      entries.push(afterSighting(entry, { place, hasLeftQueue, isConclusive, isReplaying }));
-    }
-    return { ...missing, entries };
+    // An idle consumer only passes more time, which is not worth a write.
+    const isIdle = isDeepStrictEqual({ ...this.record, passedAt: 0 }, { ...stored, passedAt: 0 });
+    return isIdle ? stored : { ...this.record, judgedAt: this.consumer.now() };
   }
 
-  /** The queue delivers in order. So once an event is handled, every message that was queued before the event was appended has been delivered too. */
-  private async noteDeliveries(
-    missing: MissingEvents,
-    publisher: Publisher,
-    handled: readonly EventKey[],
-  ): Promise<MissingEvents> {
-    if (missing.entries.length === 0) return missing;
-    const appendedAt = await findLastDelivery(this.options.subscription, handled);
-    return { ...missing, deliveredUntil: Math.max(missing.deliveredUntil ?? 0, appendedAt - publisher.clockOffsetMs) };
+  private get hiddenMs(): number {
+    return hiddenChecks * this.intervalMs;
   }
 
-  private async lookInDeadLetters(missing: MissingEvents, { deadLetters: length }: Traffic): Promise<MissingEvents> {
-    const { broker, subscription } = this.options;
-    // It also reads a queue that looks empty, because another console's read hides the letters for a moment.
-    const letterIds = await broker?.deadLetters.readEventIds(subscription.consumer);
-    // An entry whose publisher is down becomes a suspect, and is looked for again later.
-    const isLetter = (entry: Entry): boolean => letterIds?.has(this.eventIds.get(keyOf(entry)) ?? '') === true;
-    const entries = missing.entries.map((entry) => afterReadingLetters(entry, isLetter(entry)));
-    return { ...missing, entries, letters: { length, unread: letterIds ? 0 : length } };
-  }
-
-  private async addNewEvents(stored: MissingEvents, publisher: Publisher, lists: Lists): Promise<MissingEvents> {
-    let missing = stored;
-    const { subscription } = this.options;
-    const { database } = publisher;
-    const { service } = database;
-    const patterns = subscription.bindings.map(({ pattern }) => pattern);
-    const entries = new Map(missing.entries.map((entry) => [keyOf(entry), entry]));
-    let cursor = Object.hasOwn(missing.cursors, service) ? missing.cursors[service] : undefined;
-    cursor ??= await findCheckpointBefore(database, findBeginning(publisher, subscription));
-    // Events that follow one that still waits have not been delivered either, however late they are found.
-    const newest = missing.entries.findLast((entry) => entry.publisher === service);
-    const isBehindBacklog = newest?.returned === 'never' && newest.checks === 0;
-
-    const deadline = performance.now() + maxReadMs;
-    while (entries.size < maxEntries && performance.now() < deadline) {
-      const page = await readPublishedKeys(database, { service, patterns, after: cursor });
-      const expected = page.events.filter((event) => isExpected(event, publisher, subscription));
-      const unhandled = await keepUnhandled(subscription, expected);
-      missing = await this.noteDeliveries(missing, publisher, without(expected, unhandled));
-      for (const event of unhandled) {
-        const { position, id, time } = event;
-        let returned: Entry['returned'] = 'unknown';
-        if (lists.returned.has(id)) returned = 'yes';
-        else if (isBehindBacklog || isWatchedFromStart(event, publisher, missing, lists)) returned = 'never';
-        const entry: Entry = { publisher: service, position, time, state: 'suspect', checks: 0, since: Date.now(), returned };
-        entries.set(keyOf(entry), entry);
-      }
-      cursor = page.reached;
-      if (!cursor.next) break;
-    }
-    return { ...missing, entries: [...entries.values()], cursors: { ...missing.cursors, [service]: cursor } };
+  private update(change: Partial<MissingEvents>): void {
+    this.record = { ...this.record, ...change };
   }
 }
 
-const without = (events: readonly EventKey[], others: readonly EventKey[]): readonly EventKey[] => {
-  const excluded = new Set(others);
-  return events.filter((event) => !excluded.has(event));
-};
-
-const findInLists = (eventId: string, { returned, inFlight }: Lists): Sighting['place'] => {
-  if (returned.has(eventId)) return 'returned';
-  return inFlight.has(eventId) ? 'in flight' : 'nowhere';
-};
-
-/**
- * The positions of the events that were published before `head`, the oldest event that the consumer has just handled. The relay follows the order
- * of commits, so the events of a transaction that overlaps with the head's may still be in the queue. The events of a transaction share their
- * `appendedAt`.
- */
-const findOvertaken = (events: readonly EventKey[], head: EventKey): ReadonlySet<string> => {
-  const index = events.indexOf(head);
-  const overlapping = new Set(events.slice(index).map(({ appendedAt }) => appendedAt));
-  const earlier = events
-    .slice(0, index)
-    .filter(({ appendedAt }) => appendedAt === head.appendedAt || !overlapping.has(appendedAt));
-  return new Set(earlier.map(({ position }) => position));
-};
-
-const haveLettersChanged = (missing: MissingEvents, { deadLetters }: Traffic): boolean => {
-  const reliesOnLetters =
-    missing.letters.unread > 0 || missing.entries.some((entry) => entry.state === 'dead letter' || isLost(entry));
-  return reliesOnLetters && deadLetters !== missing.letters.length;
-};
-
-/** The events of a replay that has just ended get two minutes to arrive, before they can be resent again. */
-const isSendingAgain = async ({ database }: Publisher, { consumer }: Subscription): Promise<boolean> => {
-  const rows = await database.query({
-    text: `select 1 from eventing.replays where service = $1 and consumer = $2
-           and (outcome is null or (outcome = 'done' and finished_at > now() - interval '2 minutes')) limit 1`,
-    values: [database.service, consumer],
-  });
-  return rows.length > 0;
+const findPlace = (
+  { id, isRefused }: Whereabouts,
+  { inFlight }: Instances,
+  letterIds: ReadonlySet<string | null>,
+): Sighting['place'] => {
+  if (isRefused) return 'stored';
+  if (inFlight.has(id)) return 'in flight';
+  return letterIds.has(id) ? 'dead letter' : undefined;
 };

@@ -1,15 +1,22 @@
 // What the checks have found, for `status`, the list and the metrics. Nothing here starts a check.
 import type { LostEvent, LostEventList, LostEventQuery, SystemProblem } from '@ordermill/contracts/library';
-import { readEventKeys } from '@ordermill/eventing/internal';
+import { groupBy, readEventKeys } from '@ordermill/eventing/internal';
 import { invalidField } from '@ordermill/kernel';
 import { serviceOf } from '../dead-letters.js';
 import type { ServiceDatabase } from '../service-database.js';
 import { findByName, readAll } from '../services.js';
-import { type MissingEvents, checksUntilLost, type Entry, isLost, maxEntries } from './missing-events.js';
+import {
+  checksUntilLost,
+  checksUntilWarning,
+  type Doubt,
+  type Entry,
+  isLost,
+  maxEntries,
+  type MissingEvents,
+} from './missing-events.js';
 import type { MissingEventsStore } from './missing-events-store.js';
 import type { LossChecker } from './loss-checker.js';
 import { listMissing } from './log-witnesses.js';
-import { findUndecided } from './verdict.js';
 
 /** What is wrong between one consumer and one publisher. */
 export interface Finding {
@@ -100,35 +107,33 @@ export const readLossProblems = async (checker: LossChecker, database: ServiceDa
     const { account: missing } = await store.load();
     const findings = findingsIn(store, missing, checker.options.databases);
     const losses = findings.filter(({ lost }) => lost.length > 0);
-    if (losses.length > 0) problems.push(await describeLoss(store, missing, losses));
+    if (losses.length > 0) problems.push(await describeLoss(store, losses));
     problems.push(...findings.filter(({ unlogged }) => unlogged.length > 0).map(describeLogBehind));
-    const undecided = findUndecided(missing).length;
-    if (undecided > 0) problems.push(describeUnchecked(store.consumer, explainUndecided(undecided)));
-    if (isFull(missing))
-      problems.push(
-        describeUnchecked(
-          store.consumer,
-          `${counted(maxEntries, 'earlier event')} are lost, waiting for a retry, or dead letters`,
-        ),
-      );
+    problems.push(...explainDoubts(missing).map((reason) => describeUnchecked(store.consumer, reason)));
   }
   const failure = checker.failures.get(database.service);
   if (failure && failure.checks >= checksUntilLost) problems.push(describeUnchecked(database.service, failure.reason));
   return problems;
 };
 
-/** A backlog can fill a record too, but that stops no check, because the oldest events leave the record as they are handled. */
-const isFull = ({ entries, samples = [] }: MissingEvents): boolean => {
-  const recent = samples.slice(-checksUntilLost);
-  const hasBacklog = recent.some(({ waiting }) => waiting > maxEntries / 2);
-  return entries.length >= maxEntries && recent.length === checksUntilLost && !hasBacklog;
+const doubtTexts: Readonly<Record<Doubt, string>> = {
+  overtaken: 'only the end of its backlog will show whether they are late or lost',
+  'hidden retry': 'RabbitMQ may still hide them, because they are retries and the instances keep reconnecting or requeueing',
+  'unrecorded retry':
+    'they may wait for a retry that was not recorded in eventing.retries, because an instance ran 0.8.0 or could not write there, or the console cannot read it',
+  'unidentified messages': 'they may be among dead letters or messages in flight whose ids the console cannot read',
 };
 
-const describeLoss = async (
-  store: MissingEventsStore,
-  missing: MissingEvents,
-  losses: readonly Finding[],
-): Promise<SystemProblem> => {
+export const explainDoubts = ({ entries }: MissingEvents): readonly string[] => {
+  const doubtful = entries.filter(({ state, doubts = 0 }) => state === 'suspect' && doubts >= checksUntilWarning);
+  const reasons = [...groupBy(doubtful, ({ doubt = 'overtaken' }) => doubt)].map(
+    ([doubt, { length }]) => `it has skipped ${counted(length, 'event')}, and ${doubtTexts[doubt]}`,
+  );
+  if (entries.length >= maxEntries) reasons.push(`${counted(maxEntries, 'earlier event')} are missing or dead letters`);
+  return reasons;
+};
+
+const describeLoss = async (store: MissingEventsStore, losses: readonly Finding[]): Promise<SystemProblem> => {
   const entries = losses.flatMap(({ lost }) => lost);
   const publishers = losses.map(({ publisher }) => publisher.service).join(' and ');
   const sentences = [`It never handled ${counted(entries.length, 'event')} from ${publishers}.`];
@@ -139,8 +144,6 @@ const describeLoss = async (
   else if (await hasHandledSince(store, findOldestTime(entries)))
     sentences.push('A queue was probably purged, unbound or replaced, or another program reads it.');
   else sentences.push('It has finished nothing since, so either an instance has stalled, or its queue has lost messages.');
-  const unseen = (missing.unseen.at(-1) ?? 0) + missing.letters.unread;
-  if (unseen > 0) sentences.push(`The count may include ${counted(unseen, 'message')} in retry or dead-letter queues.`);
   return { service: store.consumer, code: 'events_lost', severity: 'error', message: sentences.join(' ') };
 };
 
@@ -180,9 +183,6 @@ const describeLogBehind = ({ store, publisher, unlogged }: Finding): SystemProbl
     `Its database is new or went back in time, because it lacks the event ${unlogged.at(-1)} that ${store.consumer} has handled. ` +
     'Check its DATABASE_URL, or restore a newer backup.',
 });
-
-const explainUndecided = (count: number): string =>
-  `it skipped ${counted(count, 'event')} around a restart, and only the end of its backlog will show whether they were requeued or lost`;
 
 const describeUnchecked = (service: string, reason: string): SystemProblem => ({
   service,

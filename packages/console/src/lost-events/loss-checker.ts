@@ -6,6 +6,7 @@ import type { ServiceDatabase } from '../service-database.js';
 import type { MissingEvents } from './missing-events.js';
 import { MissingEventsStore } from './missing-events-store.js';
 import { Comparison } from './comparison.js';
+import { ConsumerView } from './consumer-view.js';
 import { checkWitnesses, listMissing, type PermanentLog, readPermanentLog } from './log-witnesses.js';
 import { type Publisher, reaches, readPublisher, readSubscription } from './subscription.js';
 
@@ -81,7 +82,7 @@ export class LossChecker {
       const running = new Set((await database.instances()).flatMap(({ consumers }) => Object.keys(consumers)));
       for (const store of await this.storesOf(database)) {
         await this.checkLogs(store, sources).catch(noteFailure(database));
-        if (running.has(store.consumer)) await this.checkInbox(store, sources).catch(noteFailure(database));
+        await this.checkInbox(store, sources, running.has(store.consumer)).catch(noteFailure(database));
       }
     };
     const readable = databases.filter(({ service }) => !failures.has(service));
@@ -97,20 +98,24 @@ export class LossChecker {
   }
 
   /** Is every published event in the inbox? If another console saves the record first, its result counts. */
-  private async checkInbox(store: MissingEventsStore, sources: readonly Source[]): Promise<void> {
+  private async checkInbox(store: MissingEventsStore, sources: readonly Source[], isRunning: boolean): Promise<void> {
     const subscription = await readSubscription(store.database, store.consumer, this.options.namespace);
     if (!subscription) return;
     const usesRabbitMq = subscription.transport === 'rabbitmq';
     const broker = usesRabbitMq && this.options.broker instanceof RabbitMqBroker ? this.options.broker : undefined;
     if (usesRabbitMq && !broker) return;
+    // A stopped consumer on RabbitMQ still gets bookmarks, so that the check can follow it through its backlog later.
+    if (!usesRabbitMq && !isRunning) return;
 
     const isOneProcess = this.options.broker instanceof InProcessBroker;
     const publishers = sources
       .flatMap(({ publisher }) => publisher ?? [])
       .filter((each) => reaches(each, subscription, isOneProcess));
+    // A console that reads none of the publishers must not use up the turn of one that does.
+    if (publishers.length === 0) return;
     const loaded = await store.load();
-    const comparison = new Comparison({ subscription, publishers, broker, intervalMs: this.intervalMs });
-    await store.save(loaded, await comparison.run(loaded.account));
+    const comparison = new Comparison(new ConsumerView(subscription, publishers, broker), loaded.account, this.intervalMs);
+    await store.save(loaded, await comparison.run());
   }
 
   /** Are the newest events of the inbox in the logs? */
@@ -133,5 +138,6 @@ export class LossChecker {
 
 const withoutPublisher = (missing: MissingEvents, service: string): MissingEvents => {
   const { [service]: _cursor, ...cursors } = missing.cursors;
-  return { ...missing, cursors, entries: missing.entries.filter(({ publisher }) => publisher !== service) };
+  const isOfOther = ({ publisher }: { readonly publisher: string }): boolean => publisher !== service;
+  return { ...missing, cursors, trails: missing.trails?.filter(isOfOther) ?? [], entries: missing.entries.filter(isOfOther) };
 };

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { type ServiceDatabase, withoutAccess } from '../service-database.js';
-import { type MissingEvents, nothingMissing } from './missing-events.js';
+import { type Entry, type MissingEvents, nothingMissing } from './missing-events.js';
 
 export interface Loaded {
   /** Named after its column. */
@@ -13,9 +13,13 @@ export interface Loaded {
 /**
  * Keeps the record of a consumer's missing events in the consumer's database, so that it outlasts the console and is restored together with the inbox. A console
  * that may only read continues from the stored record in memory, until another console stores a newer one.
+ *
+ * The entries of dead letters can be many and rarely change, so they have a row of their own, named `CONSUMER dead letters`.
  */
 export class MissingEventsStore {
   private known: Loaded = { account: nothingMissing, revision: null };
+  /** The JSON in the row of the dead letters. */
+  private storedLetters: string | undefined;
 
   constructor(
     readonly database: ServiceDatabase,
@@ -26,15 +30,20 @@ export class MissingEventsStore {
   async load(): Promise<Loaded> {
     const { known } = this;
     const [row] = await this.database
-      .query<{ revision: string; account: MissingEvents | null }>({
-        text: `select revision, case when revision is distinct from $2::uuid then account end as account
-               from eventing.consumer_accounts where consumer = $1`,
+      .query<{ revision: string; account: StoredRecord | null; letters: Entry[] | null }>({
+        text: `select revision, case when revision is distinct from $2::uuid then account end as account, (
+                 select account from eventing.consumer_accounts
+                 where consumer = $1 || ' dead letters' and main.revision is distinct from $2::uuid) as letters
+               from eventing.consumer_accounts main where consumer = $1`,
         values: [this.consumer, known.revision],
       })
       .catch(withoutAccess);
     const revision = row?.revision ?? null;
     // A record that was saved during the query is newer than the row.
-    if (revision !== known.revision && this.known === known) this.known = { revision, account: row?.account ?? nothingMissing };
+    if (revision !== known.revision && this.known === known) {
+      this.known = { revision, account: parseRecord(row?.account ?? nothingMissing, row?.letters ?? []) };
+      this.storedLetters = row && JSON.stringify(row.letters ?? []);
+    }
     return this.known;
   }
 
@@ -47,14 +56,23 @@ export class MissingEventsStore {
       return true;
     }
     const revision = randomUUID();
+    const others = { ...account, entries: account.entries.filter((entry) => !isLetter(entry)) };
+    const letters = JSON.stringify(account.entries.filter(isLetter));
     const saved = await this.database.query({
-      text: `insert into eventing.consumer_accounts (consumer, revision, account) values ($1, $2, $3)
-             on conflict (consumer) do update set revision = excluded.revision, account = excluded.account
-             where consumer_accounts.revision = $4 returning 1`,
-      values: [this.consumer, revision, JSON.stringify(account), loaded.revision],
+      text: `with saved as (
+               insert into eventing.consumer_accounts (consumer, revision, account) values ($1, $2, $3)
+               on conflict (consumer) do update set revision = excluded.revision, account = excluded.account
+               where consumer_accounts.revision = $4 returning 1),
+             letters as (
+               insert into eventing.consumer_accounts select $1 || ' dead letters', $2, $5::json from saved where $5::json is not null
+               on conflict (consumer) do update set revision = excluded.revision, account = excluded.account)
+             select from saved`,
+      values: [this.consumer, revision, JSON.stringify(others), loaded.revision, letters === this.storedLetters ? null : letters],
     });
-    if (saved.length > 0) this.known = { revision, account };
-    return saved.length > 0;
+    if (saved.length === 0) return false;
+    this.known = { revision, account };
+    this.storedLetters = letters;
+    return true;
   }
 
   /** Applies a change to the newest record. */
@@ -72,3 +90,15 @@ export class MissingEventsStore {
     return rows.length > 0;
   }
 }
+
+const isLetter = ({ state }: Entry): boolean => state === 'dead letter';
+
+/** A console of 0.8.0 adds these fields, among others, whenever it checks. */
+type StoredRecord = MissingEvents & { readonly samples?: unknown; readonly lists?: unknown };
+
+/** While a console of 0.8.0 was checking, instances of 0.8.0 may have run unnoticed, and sent retries that have no row. */
+const parseRecord = ({ samples, lists, ...record }: StoredRecord, letters: readonly Entry[]): MissingEvents => {
+  const entries = [...letters, ...record.entries];
+  const isFromEarlierConsole = samples !== undefined || lists !== undefined;
+  return isFromEarlierConsole ? { ...record, entries, unrecordedUntil: null } : { ...record, entries };
+};

@@ -20,6 +20,10 @@ export interface Subscription {
   readonly startedAt: number;
   /** The inbox may have forgotten the events up to this time. */
   readonly forgottenUntil: number;
+  /** How far the clock of its database is ahead of this process. */
+  readonly clockOffsetMs: number;
+  /** False before schema version 11, and if the console's role lacks the privilege. */
+  readonly canReadRetries: boolean;
 }
 
 export interface Publisher extends Route {
@@ -42,6 +46,7 @@ interface BindingRow extends RouteRow {
   readonly inboxMs: number;
   readonly startedAt: Date;
   readonly forgotten: Date;
+  readonly canReadRetries: boolean;
 }
 
 /** Undefined for a consumer that cannot be judged, because it has its own message format or has not run on this release. */
@@ -54,7 +59,8 @@ export const readSubscription = async (
   const rows = await database.queryOptional<BindingRow>({
     text: `select pattern, transport, since, bindings.delays, inbox_ms as "inboxMs", started_at as "startedAt", now(),
              greatest(now() - least(inbox_ms, 1e12) * interval '1 ms',
-               (select until from eventing.deleted_events where service = 'inbox:' || $1)) as forgotten
+               (select until from eventing.deleted_events where service = 'inbox:' || $1)) as forgotten,
+             coalesce(has_table_privilege(to_regclass('eventing.retries'), 'select'), false) as "canReadRetries"
            from eventing.bindings join eventing.consumers using (consumer)
            where consumer = $1 and bindings.namespace = $2 and transport <> 'custom' and inbox_ms is not null`,
     values: [consumer, namespace],
@@ -71,6 +77,8 @@ export const readSubscription = async (
     inboxMs: first.inboxMs,
     startedAt: first.startedAt.getTime(),
     forgottenUntil: first.forgotten.getTime(),
+    clockOffsetMs: offsetMs,
+    canReadRetries: first.canReadRetries,
   };
 };
 

@@ -1,15 +1,12 @@
-// The places where a published event can be: the tables of its publisher and its consumer, the consumer's instances, and RabbitMQ.
-import { countQueues, defaultRetryPolicy, type EventKey, groupBy } from '@ordermill/eventing/internal';
-import type { QueueStatus } from '../dead-letters.js';
-import type { RabbitMqBroker } from '../rabbitmq/broker.js';
-import type { Sample } from './missing-events.js';
+// Looks for events in the tables of their consumer and their publisher.
+import { type EventKey, groupBy } from '@ordermill/eventing/internal';
 import type { Publisher, Subscription } from './subscription.js';
 
 /** Leaves out the events that the consumer has handled. `offset 0` makes PostgreSQL look up each record, also without statistics. */
-export const keepUnhandled = async (
+export const keepUnhandled = async <Event extends Pick<EventKey, 'source' | 'id'>>(
   { database, consumer }: Pick<Subscription, 'database' | 'consumer'>,
-  events: readonly EventKey[],
-): Promise<readonly EventKey[]> => {
+  events: readonly Event[],
+): Promise<readonly Event[]> => {
   if (events.length === 0) return [];
   const rows = await database.query<{ number: number }>({
     text: `select number::int from unnest($2::text[], $3::text[]) with ordinality as event (source, id, number)
@@ -22,29 +19,34 @@ export const keepUnhandled = async (
   return rows.flatMap(({ number }) => events[number - 1] ?? []);
 };
 
-/**
- * When the newest of these handled events was appended to the log, or 0. It compares the event's time as well, because the record of an
- * earlier event with the same id says nothing about the queue.
- */
-export const findLastDelivery = async ({ database, consumer }: Subscription, handled: readonly EventKey[]): Promise<number> => {
-  const newest = handled.slice(-20);
-  if (newest.length === 0) return 0;
-  const rows = await database.query<{ number: number }>({
-    text: `select number::int from unnest($2::text[], $3::text[], $4::float8[]) with ordinality as event (source, id, time, number)
-           where exists (select from ${await database.handledMessages()}
-                         where source = event.source and id = event.id and service = $1
-                           and abs(date_part('epoch', event_time) * 1000 - event.time) < 2 offset 0)`,
-    values: [consumer, newest.map(({ source }) => source), newest.map(({ id }) => id), newest.map(({ time }) => time)],
+/** Leaves out new events that have joined a queue in the database. Jobs have no index of event ids, so unlike `searchTables`, this skips older jobs. */
+export const keepUnqueued = async (
+  { database, consumer }: Subscription,
+  events: readonly EventKey[],
+): Promise<readonly EventKey[]> => {
+  if (events.length === 0) return [];
+  const rows = await database.query<{ id: string }>({
+    text: 'select event_id as id from eventing.jobs where consumer = $1 and key is null and due >= $2 and event_id in (select unnest($3::text[]))',
+    values: [consumer, new Date(Math.min(...events.map(({ appendedAt }) => appendedAt))), events.map(({ id }) => id)],
   });
-  return Math.max(0, ...rows.map(({ number }) => newest[number - 1]?.appendedAt ?? 0));
+  const queued = new Set(rows.map(({ id }) => id));
+  return events.filter(({ id }) => !queued.has(id));
 };
 
-/** The positions of the events that wait in a table, and of those that were dropped on purpose. */
+interface Trace {
+  readonly id: string;
+  /** `stored` is in a table of the consumer, `refused` is held by the publisher, and `dropped` was discarded, cancelled or erased on purpose. */
+  readonly kind: 'stored' | 'refused' | 'dropped' | 'redriven' | 'retry' | 'dead-lettered';
+  /** When an operator acted, or when the retry is due. */
+  readonly at?: Date | null;
+}
+
+/** Resolves with a function that gives the kinds of an event's traces, each with its latest time. */
 export const searchTables = async (
-  { database, consumer }: Subscription,
-  { database: publisher, clockOffsetMs }: Pick<Publisher, 'database' | 'clockOffsetMs'>,
+  { database, consumer, canReadRetries, clockOffsetMs }: Subscription,
+  { database: publisher, clockOffsetMs: publisherOffsetMs }: Pick<Publisher, 'database' | 'clockOffsetMs'>,
   events: readonly EventKey[],
-): Promise<Record<'stored' | 'dropped', ReadonlySet<string>>> => {
+): Promise<(event: EventKey) => ReadonlyMap<Trace['kind'], number>> => {
   const ids = events.map(({ id }) => id);
   // An edit can change the id of an event, and its original must not be sent again.
   const atConsumer = await database.query<Trace>({
@@ -60,64 +62,34 @@ export const searchTables = async (
            union all
            select event_id, 'dropped', null from eventing.erased_events where consumer = $1 and event_id = any($2)
            union all
-           select event_id, 'dropped', at from eventing.operations
+           select event_id, case action when 'redrive' then 'redriven' else 'dropped' end, at + $4 * interval '1 ms' from eventing.operations
            where event_id = any($2) and (
-             (action in ('discard', 'edit') and regexp_replace(letter_id, '[.][^.]+$', '') = $1)
+             (action in ('discard', 'edit', 'redrive') and regexp_replace(letter_id, '[.][^.]+$', '') = $1)
              or (action = 'accept-loss' and letter_id = $3 || ':' || $1))`,
-    values: [consumer, ids, database.service],
+    values: [consumer, ids, database.service, clockOffsetMs],
   });
   const atPublisher = await publisher.query<Trace>({
-    text: `select id, 'stored' as kind from eventing.refused_events join eventing.event_log using (position) where position = any($2)
+    text: `select id, 'refused' as kind from eventing.refused_events join eventing.event_log using (position) where position = any($2)
            union all
            select event_id, 'dropped' from eventing.operations where event_id = any($3) and action = 'discard' and letter_id = $1 || '.'`,
     values: [publisher.service, events.map(({ position }) => position), ids],
   });
-  const traces = groupBy([...atConsumer, ...atPublisher], ({ id }) => id);
-  const found = { stored: new Set<string>(), dropped: new Set<string>() };
-  for (const { id, position, appendedAt } of events)
-    for (const { kind, at } of traces.get(id) ?? [])
-      if (!at || at.getTime() >= appendedAt - clockOffsetMs) found[kind].add(position);
-  return found;
-};
+  const readRetries = () =>
+    database.query<Trace>({
+      text: `select event.id, case kind when 'dead letter' then 'dead-lettered' else 'retry' end as kind, latest_due_at as at
+             from unnest($2::text[], $3::text[]) as event (source, id), lateral (
+               select * from eventing.retries where source = event.source and id = event.id and service = $1 offset 0) retry`,
+      values: [consumer, events.map(({ source }) => source), ids],
+    });
+  const traces = groupBy([...atConsumer, ...atPublisher, ...(canReadRetries ? await readRetries() : [])], ({ id }) => id);
 
-interface Trace {
-  readonly id: string;
-  readonly kind: 'stored' | 'dropped';
-  /** When an operator dropped the event. That does not cover a later event with the same id. */
-  readonly at?: Date | null;
-}
-
-export interface Traffic extends Pick<Sample, 'at' | 'retries'> {
-  /** The messages that wait for a slot, on RabbitMQ and in the tables. */
-  readonly waiting: number;
-  /** Whether RabbitMQ has a consumer for the queue. A quorum queue without a leader looks empty, but has no consumers either. */
-  readonly isAttached: boolean;
-  /** Whether RabbitMQ has delivered all messages of the queue. */
-  readonly isEmpty: boolean;
-  /** The length of the dead-letter queue on RabbitMQ. */
-  readonly deadLetters: number;
-}
-
-/** Only counts, because reading a retry queue would disturb its delays. `broker` is undefined for a consumer that does not use RabbitMQ. */
-export const readTraffic = async (subscription: Subscription, broker: RabbitMqBroker | undefined): Promise<Traffic> => {
-  const { database, consumer } = subscription;
-  const at = Date.now();
-  const [counts] = await countQueues(database, [consumer]);
-  const stored = counts?.waiting ?? 0;
-  if (!broker) return { at, waiting: stored, isAttached: true, isEmpty: true, retries: [], deadLetters: 0 };
-
-  const queues = await broker.lengths(consumer, [...subscription.delays, ...defaultRetryPolicy.delays]);
-  const find = (role: QueueStatus['role']): QueueStatus | undefined => queues.find((queue) => queue.role === role);
-  const { ready = 0, consumers = 0 } = find('events') ?? {};
-  return {
-    at,
-    waiting: stored + ready,
-    isAttached: consumers > 0,
-    isEmpty: consumers > 0 && ready === 0,
-    // The name of a retry queue ends with its delay.
-    retries: queues
-      .filter((queue) => queue.role === 'retry' && queue.ready > 0)
-      .map(({ queue, ready: count }) => ({ delay: Number(queue.split('.').at(-1)), count })),
-    deadLetters: find('dead letters')?.ready ?? 0,
+  return ({ id, appendedAt }) => {
+    const times = new Map<Trace['kind'], number>();
+    for (const { kind, at } of traces.get(id) ?? []) {
+      const time = at?.getTime() ?? Infinity;
+      const isOfEarlierEvent = time < appendedAt - publisherOffsetMs + clockOffsetMs;
+      if (!isOfEarlierEvent) times.set(kind, Math.max(time, times.get(kind) ?? 0));
+    }
+    return times;
   };
 };

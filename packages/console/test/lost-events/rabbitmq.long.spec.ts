@@ -1,5 +1,5 @@
 import type { AuditEntry, ConsumerReplay, LostEvent, SystemProblem } from '@ordermill/contracts/library';
-import { type ConsumerOptions, RetryAfter } from '@ordermill/eventing';
+import { type ConsumerOptions, PermanentError, RetryAfter } from '@ordermill/eventing';
 import { readInFlight } from '@ordermill/eventing/internal';
 import { fromPg } from '@ordermill/eventing/pg';
 import { until } from '@ordermill/testbed';
@@ -7,7 +7,6 @@ import { expect } from 'chai';
 import sinon from 'sinon';
 import { isDiscarded } from '../../src/journey.js';
 import { LossChecker } from '../../src/lost-events/loss-checker.js';
-import { minWindowChecks } from '../../src/lost-events/verdict.js';
 import { type CheckedServices, openCheckedServices } from '../support/checked-services.js';
 import { privateRabbitmq } from '../support/rabbitmq.js';
 
@@ -29,6 +28,7 @@ describe('The check for lost events on RabbitMQ', () => {
   });
   afterEach(async () => {
     release?.();
+    release = undefined;
     sinon.restore();
     await system.close();
   });
@@ -50,7 +50,6 @@ describe('The check for lost events on RabbitMQ', () => {
     const failing = await system.consume(withoutRetry, fail);
     await system.publish(['a']);
     await system.untilLength('.dlq', 1);
-    // That instance would list the letter for a minute.
     await failing.stop();
     await system.consume();
   };
@@ -77,7 +76,7 @@ describe('The check for lost events on RabbitMQ', () => {
       await until(() => number <= allowed, Boolean, { timeoutMs: 120_000 });
       if (isFirstAttempt && failingOnce.includes(id)) fail();
     });
-    await until(async () => (await readInFlight(system.databases[1], 'mail.send'))?.returned, Boolean, { timeoutMs: 30_000 });
+    await system.untilRow(`instances where schedules ? 'status: in flight'`);
     await system.openChecker().check();
     return {
       /** Lets this many attempts end, and waits until the next one has begun. */
@@ -91,12 +90,10 @@ describe('The check for lost events on RabbitMQ', () => {
       },
     };
   };
-  const untilReturned = (id: string) =>
-    until(
-      async () => (await readInFlight(system.databases[1], 'mail.send'))?.returned?.some(({ ids }) => ids.includes(id)),
-      Boolean,
-      { timeoutMs: 30_000 },
-    );
+  const readWarnings = async () =>
+    (await system.ops.list<SystemProblem>('/problems'))
+      .filter(({ code }) => code === 'events_unchecked')
+      .map(({ message }) => message);
 
   /** In each of these, an event is in the log and not in the inbox, or the other way round. */
   const harmless: Record<string, () => Promise<unknown>> = {
@@ -247,7 +244,6 @@ describe('The check for lost events on RabbitMQ', () => {
       await system.publish(['retried', ...numbered('waiting', 6)]);
       await gate.pass(3);
       await system.untilLength('', 4);
-      await untilReturned('retried');
       expect(await system.findLost()).to.deep.equal([]);
       await gate.open(7);
     },
@@ -278,7 +274,34 @@ describe('The check for lost events on RabbitMQ', () => {
       expect(await system.findLost()).to.deep.equal([]);
       await gate.open(6);
     },
-    'an event that an instance of the previous release holds': async () => {
+    'an event that committed after later ones, and waits behind them': async () => {
+      const gate = await consumeOneByOne();
+      await fromPg(system.pools.crm).transaction(async (tx) => {
+        await system.crm().publish(tx, { type: 'user.created', subject: 'slow', eventId: 'slow', data: {} });
+        await system.publish(numbered('quick', 4));
+        await system.openChecker().check();
+        await system.publish(numbered('later', 4));
+      });
+      await system.untilPublished();
+      await gate.pass(6);
+      expect(await system.findLost()).to.deep.equal([]);
+      await gate.open(9);
+    },
+    'a letter that is redriven into a backlog before a check has seen it': async () => {
+      const gate = await consumeOneByOne(withoutRetry, ['a']);
+      await system.publish(['a']);
+      await system.openChecker().check();
+      await system.publish(numbered('waiting', 4));
+      await gate.pass(1);
+      await system.untilLength('.dlq', 1);
+      await system.ops.call('POST', '/dead-letters/redrive', { service: 'mail' });
+      await system.untilLength('.dlq', 0);
+      await gate.pass(1);
+      expect(await system.findLost()).to.deep.equal([]);
+      expect(await readWarnings()).to.deep.equal([]);
+      await gate.open(5);
+    },
+    'an event that an instance of 0.6.0 holds': async () => {
       await (await system.consume()).stop();
       await system.publish(['a']);
       await system.channel.get(system.queue);
@@ -299,18 +322,104 @@ describe('The check for lost events on RabbitMQ', () => {
       expect(await system.findLost()).to.deep.equal(['lost']);
     });
 
-  it('reports a loss after a deploy only if more events are missing than the retry queues hold, also those of earlier delays', async () => {
+  it('finds exactly the loss from before a deploy, while other events wait for long retries', async () => {
     const earlier = await system.consume(withRetry, fail);
     await system.publish(['a']);
     await system.untilLength(`.retry.${hourMs}`, 1);
     await earlier.stop();
-    const later = await system.consume();
-    expect(await system.findLost()).to.deep.equal([]);
     await system.lose('lost');
-    await later.stop();
     await system.consume();
-    expect(await system.findLost()).to.deep.equal(['a', 'lost']);
-    expect((await readLossProblems())[0]?.message).to.include('may include 1 message in retry');
+    expect(await system.findLost()).to.deep.equal(['lost']);
+    expect(await readWarnings()).to.deep.equal([]);
+  });
+
+  it('finds a retry that was purged, once it is due, and resends it', async () => {
+    await system.consume({ retry: { attempts: 1, delays: [4_000] } }, (id) => id === 'a' && !release && fail());
+    await system.publish(['a']);
+    await system.untilLength('.retry.4000', 1);
+    await system.channel.purgeQueue(`${system.queue}.retry.4000`);
+    await system.untilRow('retries where latest_due_at < now()');
+    expect(await system.findLost()).to.deep.equal(['a']);
+    release = () => undefined;
+    await system.ops.call('POST', '/lost-events/resend', {});
+    await system.untilRow('inbox');
+    expect(await system.findLost()).to.deep.equal([]);
+  });
+
+  it('forgets a recorded retry, and finds it again in the log when it has become a dead letter that is purged', async () => {
+    await system.consume({ retry: { attempts: 1, delays: [3_000] } }, fail);
+    await system.publish(['a']);
+    await system.untilRow('retries');
+    await system.findLost();
+    await system.untilRow(`retries where kind = 'dead letter'`);
+    await system.channel.purgeQueue(`${system.queue}.dlq`);
+    const lost = await until(
+      () => system.findLost(),
+      ({ length }) => length > 0,
+      { timeoutMs: 30_000 },
+    );
+    expect(lost).to.deep.equal(['a']);
+  });
+
+  it('says so while a retry cannot be recorded, and raises no alarm', async () => {
+    await system.consume(withRetry, fail);
+    await system.pools.mail.query('alter table eventing.retries add constraint refusal check (false)');
+    await system.publish(['a']);
+    await until(async () => (await readInFlight(system.databases[1], 'mail.send'))?.recordsRetries === false, Boolean, {
+      timeoutMs: 40_000,
+    });
+    expect(await system.findLost()).to.deep.equal([]);
+    expect((await readWarnings()).join()).to.include('retry that was not recorded');
+    await system.pools.mail.query('alter table eventing.retries drop constraint refusal');
+    await system.untilRow('retries');
+    await system.findLost();
+    expect(await readWarnings()).to.deep.equal([]);
+  });
+
+  for (const [sign, statement] of Object.entries({
+    'an earlier migration': `update eventing.schema_versions set applied_at = applied_at - interval '1 day' where version < 11;
+                             delete from eventing.consumer_accounts`,
+    'the record of a console of 0.8.0': `update eventing.consumer_accounts
+                                         set revision = gen_random_uuid(), account = (account::jsonb || '{"samples": []}')::json`,
+  }))
+    it(`waits for the retries of 0.8.0 after ${sign}, and judges later events at once`, async () => {
+      await system.consume(withRetry, fail);
+      await system.findLost();
+      await system.publish(['old']);
+      await system.untilRow('retries');
+      await system.pools.mail.query(`delete from eventing.retries; ${statement}`);
+      expect(await system.findLost()).to.deep.equal([]);
+      expect((await readWarnings()).join()).to.match(/1 event.*0\.8\.0/);
+      await system.lose('lost');
+      expect(await system.findLost()).to.deep.equal(['lost']);
+    });
+
+  it('writes nothing while idle, and no dead letters or retries with new events', async () => {
+    await system.consume(withRetry, (id) => {
+      if (id.startsWith('letter')) throw new PermanentError('No such address');
+      if (id.startsWith('retry')) fail();
+    });
+    await system.publish([...numbered('retry', 50), ...numbered('letter', 50)]);
+    await system.untilLength(`.retry.${hourMs}`, 50);
+    await system.untilRow('retries having count(*) = 100');
+    const readRows = async () =>
+      (await system.pools.mail.query(`select revision, length(account::text) from eventing.consumer_accounts order by consumer`))
+        .rows;
+    // The heartbeat may still list events that have left the instance.
+    await until(async () => (await readInFlight(system.databases[1], 'mail.send'))?.ids.length === 0, Boolean, {
+      timeoutMs: 30_000,
+    });
+    await system.findLost();
+    const [record, letters] = await readRows();
+    await system.restartPublisher();
+    await system.findLost();
+    expect(await readRows()).to.deep.equal([record, letters]);
+    await handle('new');
+    await system.findLost();
+    const rows = await readRows();
+    expect(rows[0].revision).to.not.equal(record.revision);
+    expect(rows[0].length).to.be.below(1_000);
+    expect(rows[1]).to.deep.equal(letters);
   });
 
   it('finds the events of a queue that was purged before a restart, and blames a stall only until another event is handled', async () => {
@@ -324,16 +433,17 @@ describe('The check for lost events on RabbitMQ', () => {
     expect((await readLossProblems())[0]?.message).to.match(/2 events from crm.*purged/);
   });
 
-  it('finds a loss in a long backlog, as soon as the consumer has handled a later event', async () => {
+  it('finds a loss in a long backlog as soon as the consumer has handled an event that was appended after a check', async () => {
     const gate = await consumeOneByOne();
-    await system.publish(['first']);
+    await system.publish(['first', 'second']);
     await system.lose('lost');
+    await system.openChecker().check();
     await system.publish(numbered('waiting', 1_200));
     expect(await system.findLost()).to.deep.equal([]);
-    await gate.pass(2);
-    await system.openChecker().check();
-    await gate.pass(1);
+    expect(await readWarnings()).to.deep.equal([]);
+    await gate.pass(3);
     expect(await system.findLost()).to.deep.equal(['lost']);
+    await system.channel.purgeQueue(system.queue);
   });
 
   it('finds a loss from before a deploy, although the queue is never empty', async () => {
@@ -342,7 +452,7 @@ describe('The check for lost events on RabbitMQ', () => {
     const gate = await consumeOneByOne();
     await system.publish(numbered('waiting', 2));
     const checker = system.openChecker();
-    for (const id of numbered('later', minWindowChecks + 6)) {
+    for (const id of numbered('later', 16)) {
       await system.publish([id]);
       await gate.pass(1);
       await checker.check();
@@ -352,27 +462,29 @@ describe('The check for lost events on RabbitMQ', () => {
     expect((await system.ops.list<LostEvent>('/lost-events')).map(({ eventId }) => eventId)).to.deep.equal(['lost']);
   });
 
-  it('says that it cannot decide while a long backlog may hold an event that a deploy has requeued', async () => {
-    await (await system.consume()).stop();
-    await system.lose('lost');
+  it('warns of a loss that a slow consumer has skipped, although its backlog formed before the next check', async () => {
     const gate = await consumeOneByOne();
+    await system.lose(...numbered('lost', 3));
     await system.publish(numbered('waiting', 5));
-    await system.openChecker().check();
     await gate.pass(1);
     expect(await system.findLost()).to.deep.equal([]);
-    const problems = await system.ops.list<SystemProblem>('/problems');
-    expect(problems.find(({ code }) => code === 'events_unchecked')?.message).to.include('skipped 1 event');
+    expect((await readWarnings()).join()).to.include('skipped 3 events');
     await gate.open(5);
-    expect(await system.findLost()).to.deep.equal(['lost']);
+    expect(await system.findLost()).to.deep.equal(numbered('lost', 3));
+    expect(await readWarnings()).to.deep.equal([]);
   });
 
-  it('finds a loss while the retry queues hold more events than are missing for long', async () => {
-    const gate = await consumeOneByOne(withRetry, numbered('failing', 3));
-    await gate.open(0);
-    await system.publish(numbered('failing', 3));
-    await untilReturned('failing 2');
-    await system.lose('lost');
-    expect(await system.findLost()).to.deep.equal(['lost']);
+  it('relies on a queue that puts requeued messages at its head', async () => {
+    await (await system.consume()).stop();
+    await system.publish(['a', 'b', 'c']);
+    const channel = await system.model.createChannel();
+    const [first] = [await channel.get(system.queue), await channel.get(system.queue)];
+    if (first) channel.reject(first, true);
+    await channel.close();
+    await system.untilLength('', 3);
+    await system.consume({ concurrency: 1 });
+    await system.untilRow('inbox having count(*) = 3');
+    expect(system.handled.at(-1)).to.equal('c');
   });
 
   it('keeps a loss after a replay that failed, says why, and can resend it again', async () => {
@@ -416,12 +528,16 @@ describe('The check for lost events on RabbitMQ', () => {
     expect(await system.findLost()).to.deep.equal(['a']);
   });
 
-  it('only counts the letters of a queue that has a delivery limit', async () => {
+  it('takes the letters of a queue that has a delivery limit from their rows, and only warns if some have no row', async () => {
     await system.channel.assertQueue(`${system.queue}.dlq`, { arguments: { 'x-queue-type': 'quorum', 'x-delivery-limit': 20 } });
     await makeDeadLetter();
-    expect(await system.findLost()).to.deep.equal([]);
     await system.lose('lost');
-    expect(await system.findLost()).to.deep.equal(['a', 'lost']);
+    expect(await system.findLost()).to.deep.equal(['lost']);
+    system.channel.sendToQueue(`${system.queue}.dlq`, Buffer.from('{}'));
+    await system.untilLength('.dlq', 2);
+    await system.lose('doubtful');
+    expect(await system.findLost()).to.deep.equal(['lost']);
+    expect((await readWarnings()).join()).to.include('may be among dead letters');
     expect(await system.channel.get(`${system.queue}.dlq`)).to.have.nested.property('fields.redelivered', false);
   });
 
@@ -486,15 +602,6 @@ describe('The check for lost events on RabbitMQ', () => {
     await system.ops.call('POST', '/dead-letters/discard', { service: 'mail' });
     await system.lose('a');
     expect(await system.findLost()).to.deep.equal(['a']);
-  });
-
-  it('knows an event that has just been retried, although it is back in a retry queue', async () => {
-    await system.consume({ retry: { attempts: 1, delays: [100, hourMs] } }, fail);
-    await system.publish(['a']);
-    await untilReturned('a');
-    await system.untilLength(`.retry.${hourMs}`, 1);
-    await system.lose('b', 'c');
-    expect(await system.findLost()).to.deep.equal(['b', 'c']);
   });
 
   it('keeps its findings in memory if it may only read', async () => {

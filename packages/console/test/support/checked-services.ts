@@ -8,7 +8,7 @@ import { expect } from 'chai';
 import pg from 'pg';
 import { LossChecker } from '../../src/lost-events/loss-checker.js';
 import { listLostEvents } from '../../src/lost-events/findings.js';
-import { minWindowChecks } from '../../src/lost-events/verdict.js';
+import { checksUntilWarning } from '../../src/lost-events/missing-events.js';
 import { RabbitMqBroker } from '../../src/rabbitmq/broker.js';
 import { ServiceDatabase } from '../../src/service-database.js';
 import { openConsole } from './console.js';
@@ -67,6 +67,7 @@ export const openCheckedServices = async (brokerUrl: string, otherHostUrl: strin
     pools,
     databases,
     broker,
+    model,
     channel,
     ops,
     queue,
@@ -103,7 +104,7 @@ export const openCheckedServices = async (brokerUrl: string, otherHostUrl: strin
     untilRow: (from: string) => until(async () => (await pools.mail.query(`select from eventing.${from}`)).rows.length > 0),
     /** Runs more checks than a loss needs, by default in a console that has just started. Resolves with the ids of the lost events. */
     findLost: async (checker = openChecker()): Promise<readonly string[]> => {
-      for (let check = 0; check < minWindowChecks + 3; check += 1) {
+      for (let check = 0; check < checksUntilWarning + 1; check += 1) {
         await checker.check();
         expect([...checker.failures]).to.deep.equal([]);
       }

@@ -17,6 +17,7 @@ export const expiriesOfService = (service: string, inboxMs: number): readonly Ex
     { table: 'eventing.fired_timers', column: 'fired_at', ms: inboxMs, condition: ofAllConsumers },
     { table: 'eventing.letter_errors', column: 'redriven_at', ms: inboxMs, condition: ofAllConsumers },
     { table: 'eventing.erased_events', column: 'erased_at', ms: inboxMs, condition: ofAllConsumers },
+    { table: 'eventing.retries', column: 'latest_due_at', ms: inboxMs, condition: `split_part(service, '.', 1) = ${name}` },
     { table: 'eventing.replays', column: 'finished_at', ms: replaysMs, condition: `service = ${name}` },
     { table: 'eventing.samples', column: 'at', ms: samplesMs },
   ];

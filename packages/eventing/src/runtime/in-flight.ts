@@ -3,52 +3,59 @@
 // a column would lock the table during an update.
 import type { Queryable } from '../core/database-client.js';
 import type { Returned } from '../core/ports.js';
-import { heartbeatMs, isAlive } from '../postgres/instances.js';
+import { isAlive } from '../postgres/instances.js';
 
 const key = 'status: in flight';
 const maxListed = 5_000;
 
+/** What the running instances of a consumer say about their messages. */
 export interface InFlight {
   readonly ids: readonly string[];
   /** How many more messages there are. */
   readonly unlisted: number;
-  /** One list for each instance. Undefined if an instance has missed a heartbeat, or runs a release before 0.8.0. */
+  /** Changes when an instance starts, ends, loses its connection or requeues a message. */
+  readonly epoch?: string;
+  /** Whether every instance has written its retries to eventing.retries. Release 0.8.0 does not. */
+  readonly recordsRetries?: boolean;
+  /** @deprecated Always undefined, because retries are recorded in eventing.retries instead. */
   readonly returned?: readonly Returned[] | undefined;
 }
 
 /** The messages of one consumer in one instance. */
 export interface ConsumerMessages {
   readonly ids: readonly string[];
-  readonly returned: Returned | undefined;
+  readonly requeues: number;
+  readonly recordsRetries: boolean;
 }
+
+/** Earlier releases write only `ids` and `unlisted`. */
+type StoredList = Partial<ConsumerMessages> & Pick<InFlight, 'ids' | 'unlisted'>;
 
 /** Other programs can send any id, and jsonb rejects NUL and half of a surrogate pair. */
 const isStorable = (id: string): boolean => !/[\0\p{Cs}]/u.test(id);
 
 /** `messages` are by consumer. */
 export const describeInFlight = (messages: ReadonlyMap<string, ConsumerMessages>): object => {
-  const lists = [...messages].map(([consumer, { ids: all, returned }]): [string, InFlight] => {
-    const ids = all.filter(isStorable).slice(0, maxListed);
-    const list = { ids, unlisted: all.length - ids.length };
-    return [consumer, { ...list, returned: returned && [{ ...returned, ids: returned.ids.filter(isStorable) }] }];
+  const lists = [...messages].map(([consumer, held]): [string, StoredList] => {
+    const ids = held.ids.filter(isStorable).slice(0, maxListed);
+    return [consumer, { ...held, ids, unlisted: held.ids.length - ids.length }];
   });
   return lists.length === 0 ? {} : { [key]: Object.fromEntries(lists) };
 };
 
-/** Undefined if a running instance of the consumer lists nothing, as releases before schema version 9 do. */
+/** Undefined if no instance of the consumer runs, or if one lists nothing, as releases before schema version 9 do. */
 export const readInFlight = async (database: Queryable, consumer: string): Promise<InFlight | undefined> => {
-  const rows = await database.query<{ list: string | null; isLate: boolean }>({
-    text: `select (schedules -> '${key}' -> $1::text)::text as list, seen_at < now() - interval '${1.5 * heartbeatMs} milliseconds' as "isLate"
+  const rows = await database.query<{ id: string; list: string | null }>({
+    text: `select id, (schedules -> '${key}' -> $1::text)::text as list
            from eventing.instances where consumers -> $1::text <> '[]' and ${isAlive} order by id`,
     values: [consumer],
   });
-  const lists = rows.flatMap(({ list }) => (list === null ? [] : [JSON.parse(list) as InFlight]));
+  const lists = rows.flatMap(({ id, list }) => (list === null ? [] : [{ id, ...(JSON.parse(list) as StoredList) }]));
   if (lists.length === 0 || lists.length < rows.length) return undefined;
-  const returned = lists.flatMap((list) => list.returned ?? []);
-  const isComplete = returned.length === rows.length && !rows.some(({ isLate }) => isLate);
   return {
     ids: lists.flatMap(({ ids }) => ids),
     unlisted: lists.reduce((sum, { unlisted }) => sum + unlisted, 0),
-    returned: isComplete ? returned : undefined,
+    epoch: lists.map(({ id, requeues }) => `${id} ${requeues}`).join(),
+    recordsRetries: lists.every(({ recordsRetries }) => recordsRetries),
   };
 };

@@ -153,7 +153,7 @@ const deleteConsumerRows = (database: Queryable, consumer: string): Promise<unkn
            cursors as (delete from eventing.lane_cursors where consumer = $1::text),
            rates as (delete from eventing.group_rates where consumer = $1::text),
            bindings as (delete from eventing.bindings where consumer = $1::text),
-           account as (delete from eventing.consumer_accounts where consumer = $1::text),
+           account as (delete from eventing.consumer_accounts where consumer in ($1::text, $1::text || ' dead letters')),
            pause as (delete from eventing.pauses where consumer = $1::text),
            subjects as (delete from eventing.held_subjects where consumer = $1::text returning id),
            events as (delete from eventing.held_events where subject_id in (select id from subjects))

@@ -113,7 +113,7 @@ describe('Without triggers', () => {
     'a request that version 7 has left behind becomes a timer in the migration',
     withServices(async (services) => {
       await services.pool
-        .query(`drop table eventing.bindings, eventing.publishers, eventing.erased_events, eventing.consumer_accounts;
+        .query(`drop table eventing.bindings, eventing.publishers, eventing.erased_events, eventing.consumer_accounts, eventing.retries;
         delete from eventing.schema_versions where version > 7; set local session_replication_role = replica;
         insert into eventing.timer_requests (key, service, id, due, type, subject, data, metadata)
         values ('digest', 'shop', gen_random_uuid(), now(), 'thing.made', 'a', '{"text":"late"}', '{}')`);

@@ -10,6 +10,7 @@ const functionHashes: Readonly<Record<number, string>> = {
   8: 'abab8f2f7f383de4',
   9: 'abab8f2f7f383de4',
   10: '2d6b65e9f979d998',
+  11: '2d6b65e9f979d998',
 };
 
 describe('The database functions', () => {

@@ -42,7 +42,12 @@ const startService = async (bench: Bench, newEvents: number, oldEvents: number) 
   await eventing.start();
 
   const database = new ServiceDatabase('crm', url);
-  const checker = new LossChecker({ databases: [database], broker: new RabbitMqBroker([bench.brokerUrl], namespace), namespace });
+  const checker = new LossChecker({
+    databases: [database],
+    broker: new RabbitMqBroker([bench.brokerUrl], namespace),
+    namespace,
+    intervalMs: 0,
+  });
   /** Resolves with whether the check has reached the end of the log, and lacks no event. */
   const check = async (): Promise<boolean> => {
     await checker.check();

@@ -1,9 +1,9 @@
 // For the console's account of events: reads what a service has published without the events' data, and replays single events.
 import type { Queryable } from '../../core/database-client.js';
-import { type Checkpoint, checkpointAt, isIn, readMark } from '../../outbox/log-mark.js';
+import { type Checkpoint, checkpointAt, isIn, type LogMark, readMark } from '../../outbox/log-mark.js';
 import { beforeNew } from '../../outbox/log-scan.js';
 import { readStoredRelay } from '../../outbox/relay-checkpoint.js';
-import { statementOf, storable } from '../../postgres/sql.js';
+import { arrayIn, statementOf, storable } from '../../postgres/sql.js';
 import { expressionOf } from './replay-log.js';
 
 /** Times are in milliseconds since 1970. */
@@ -37,21 +37,39 @@ interface KeyQuery {
   readonly service: string;
   readonly patterns: readonly string[];
   readonly after: Checkpoint;
+  /** Where the read ends. Default: the relay's checkpoint. */
+  readonly upTo?: LogMark;
+  /** Ends the read early, at this position. */
+  readonly lastPosition?: string | undefined;
 }
+
+/** The mark of the events that the bus has confirmed, or undefined if the log has no rows beyond `known`. An idle relay renews its mark too. */
+export const readNewPublishedMark = async (
+  database: Queryable,
+  service: string,
+  known: LogMark,
+): Promise<LogMark | undefined> => {
+  const mark = (await readStoredRelay(database, service)).checkpoint.last;
+  if (mark.newest !== known.newest) return mark;
+  const beforeLateRows = await beforeNew(database, { service, mark: known, next: await readMark(database), goesOn: () => true });
+  return beforeLateRows === known.newest ? undefined : mark;
+};
 
 /** Follows the relay through the log, and never passes it. More events follow if `reached` has `next`. */
 export const readPublishedKeys = async (
   database: Queryable,
   query: KeyQuery,
 ): Promise<{ readonly events: readonly EventKey[]; readonly reached: Checkpoint }> => {
-  const { service, patterns, after } = query;
-  const { last, next, position } = after.next ? after : await aimAtRelay(database, query);
-  if (!next) return { events: [], reached: after };
+  const { service, patterns, after, upTo, lastPosition } = query;
+  const isUnderWay = after.next !== undefined && isSameMark(after.next, upTo ?? after.next);
+  const start = isUnderWay ? after : await beginRead(database, query);
+  const { last, next, position } = start;
+  if (!next || (lastPosition !== undefined && BigInt(lastPosition) <= BigInt(position))) return { events: [], reached: start };
   const [page] = await database.query<{ edge: string }>({
-    text: `select least($2::text::bigint, (
+    text: `select least($2::text::bigint, $3::text::bigint, (
              select position from eventing.event_log where position > $1::text::bigint order by position offset ${pageSize - 1} limit 1)
            )::text as edge`,
-    values: [position, next.newest],
+    values: [position, next.newest, lastPosition ?? next.newest],
   });
   const edge = page?.edge ?? next.newest;
   const statement = statementOf(
@@ -66,21 +84,70 @@ export const readPublishedKeys = async (
   return { events, reached: edge === next.newest ? checkpointAt(next) : { last, next, position: edge } };
 };
 
-/** Begins a read up to the relay's checkpoint. Resolves with `after` if the relay has not moved. */
-const aimAtRelay = async (database: Queryable, { service, after }: KeyQuery): Promise<Checkpoint> => {
-  const { last } = after;
-  const next = (await readStoredRelay(database, service)).checkpoint.last;
-  if (next.snapshot === last.snapshot && next.newest === last.newest) return after;
+const isSameMark = (one: LogMark, other: LogMark): boolean => one.snapshot === other.snapshot && one.newest === other.newest;
+
+/** The result has no `next` if there is nothing to read. */
+const beginRead = async (database: Queryable, { service, after: { last }, upTo }: KeyQuery): Promise<Checkpoint> => {
+  const next = upTo ?? (await readStoredRelay(database, service)).checkpoint.last;
+  if (isSameMark(next, last)) return checkpointAt(last);
   const position = await beforeNew(database, { service, mark: last, next: await readMark(database), goesOn: () => true });
-  return position === undefined ? after : { last, next, position };
+  return position === undefined ? checkpointAt(last) : { last, next, position };
 };
 
 /** The events that still exist at these positions, in the order of the log. */
 export const readEventKeys = (database: Queryable, service: string, positions: readonly string[]): Promise<readonly EventKey[]> =>
   database.query<EventKey>({
     text: `select ${keyColumns} from eventing.event_log
-           where position = any ($2::text::bigint[]) and service = $1::text and not internal order by event_log.position`,
+           where position = any (${arrayIn('$2', 'bigint')}) and service = $1::text and not internal order by event_log.position`,
     values: [service, `{${positions.join()}}`],
+  });
+
+/** What an inbox or a retry knows of an event. */
+type IdAndTime = Pick<EventKey, 'id' | 'time'>;
+
+/** SQL: the row is the service $1's event with this id and time. An id alone could also belong to an earlier event. */
+const isEvent = (id: string, time: string): string =>
+  `coalesce(id = ${id} and service = $1::text and not internal and abs(date_part('epoch', time) * 1000 - ${time}) < 2, false)`;
+
+/** Event ids have no index, so searches keep to the events within this time of the one that they look for. */
+const nearMs = 60_000;
+
+/** Looks for an event that comes soon after a position. It reads the rows between the two. */
+export const findEventAhead = async (
+  database: Queryable,
+  service: string,
+  position: string,
+  { id, time }: IdAndTime,
+): Promise<EventKey | undefined> => {
+  const isWanted = isEvent('$3::text', '$4::text::float8');
+  const [event] = await database.query<EventKey>({
+    text: `select ${keyColumns} from (
+             select * from (select * from eventing.event_log where position > $2::text::bigint order by position offset 0) ahead
+             where ${isWanted} or time > (select to_timestamp(($4::text::float8 + ${nearMs}) / 1000)) limit 1) event_log
+           where ${isWanted}`,
+    values: [service, position, id, `${time}`],
+  });
+  return event;
+};
+
+/** False for an event of a long transaction, or of a publisher whose clock is wrong. */
+export const isFindableByTime = ({ time, appendedAt }: EventKey): boolean => Math.abs(time - appendedAt) < nearMs;
+
+/** Looks for events anywhere in the log, through the index of the time at which they were appended. Events of the same minute share a search. */
+export const findEventsByTime = (
+  database: Queryable,
+  service: string,
+  events: readonly IdAndTime[],
+): Promise<readonly EventKey[]> =>
+  database.query<EventKey>({
+    text: `select ${keyColumns} from (
+             select min(time) as first, max(time) as last, jsonb_object_agg(id, time) as times
+             from json_to_recordset($2::text::json) as wanted (id text, time float8) group by floor(time / ${nearMs})) minutes,
+           lateral (
+             select * from eventing.event_log
+             where appended_at between to_timestamp((first - ${nearMs}) / 1000) and to_timestamp((last + ${nearMs}) / 1000)
+               and ${isEvent('id', '(times ->> id)::float8')} offset 0) event_log`,
+    values: [service, JSON.stringify(events.map(({ id, time }) => ({ id, time })))],
   });
 
 interface ReplayTarget {
@@ -99,7 +166,7 @@ export const storeReplaysOf = async (database: Queryable, events: readonly Event
   await database.query({
     text: `with chosen as (
              select position, type, time, lag(position, 1, position) over (order by position) as previous
-             from eventing.event_log where position = any ($2::text::bigint[])),
+             from eventing.event_log where position = any (${arrayIn('$2', 'bigint')})),
            numbered as (
              select *, count(*) filter (where exists (
                  select from eventing.event_log other

@@ -178,6 +178,10 @@ export const toMessage = (message: ConsumeMessage): Message => {
   };
 };
 
+/** Whether the message is a retry, or a dead letter that was redriven. */
+export const isCopy = ({ properties: { headers } }: ConsumeMessage): boolean =>
+  headers !== undefined && ('x-ordermill-first-failed-at' in headers || 'x-ordermill-earlier-failed-at' in headers);
+
 /** The reverse of `toMessage`. */
 export const toHistory = ({ failedDeliveries, firstFailedAt = new Date(), earlier, envelope }: Message): History => ({
   failedDeliveries,

@@ -8,7 +8,6 @@ import {
   type Problem,
   type Receiver,
   release,
-  type Returned,
   type Subscription,
 } from '../../core/ports.js';
 import { afterOutage } from '../../engine/uncounted-retries.js';
@@ -16,11 +15,10 @@ import type { Connection } from './connection.js';
 import type { Declaration } from './declaration.js';
 import { deliveriesOf, type Delivery, DeliveryChannel, maxDeliveries } from './delivery-channel.js';
 import { createDispatcher, type Dispatcher } from './dispatchers.js';
-import { toMessage } from './messages.js';
+import { isCopy, toMessage } from './messages.js';
 import { PendingCopies } from './pending-copies.js';
 import { type Publisher, Unroutable } from './publisher.js';
 import { RetryPublisher } from './retry-publisher.js';
-import { ReturnedMessages } from './returned-messages.js';
 import { UnorderedQueue } from './topology.js';
 
 interface ReceiverOptions {
@@ -39,10 +37,10 @@ const milliseconds = { longestCopy: 5_000, cancel: 3_000 };
  */
 export class RabbitMqReceiver implements Receiver {
   refusal: Error | undefined;
+  requeues = 0;
   private readonly stopping = new AbortController();
   private readonly draining = new AbortController();
   private readonly running: Promise<void>;
-  private readonly returnedMessages = new ReturnedMessages();
   private channel: DeliveryChannel | undefined;
   /** Aborted when the current channel is closed or the consumer drains. */
   private delivering = new AbortController();
@@ -78,10 +76,6 @@ export class RabbitMqReceiver implements Receiver {
     return this.channel?.listInFlight() ?? [];
   }
 
-  get returned(): Returned {
-    return this.returnedMessages.list();
-  }
-
   get attached(): boolean {
     return this.channel !== undefined && !this.draining.signal.aborted;
   }
@@ -105,9 +99,8 @@ export class RabbitMqReceiver implements Receiver {
   async park(message: Message, failure: Failure, signal: AbortSignal): Promise<void> {
     const destination = { type: 'dead-letter-queue', failure } as const;
     try {
-      const copy = this.retries.buildCopy(message, destination);
       // A service that stops gives the broker a little time.
-      await this.retries.publish(copy, signal.aborted ? AbortSignal.timeout(milliseconds.longestCopy) : signal);
+      await this.retries.sendCopy(message, destination, signal.aborted ? AbortSignal.timeout(milliseconds.longestCopy) : signal);
     } catch (error) {
       if (error instanceof Unroutable && this.channel) await this.retries.declare(this.channel, destination);
       throw error;
@@ -158,7 +151,7 @@ export class RabbitMqReceiver implements Receiver {
       await channel.ended;
     } finally {
       this.channel = undefined;
-      for (const id of channel.listInFlight()) this.returnedMessages.add(id);
+      this.requeues += 1;
       this.dispatcher.dropWaiting?.();
       this.delivering.abort();
       await channel.close();
@@ -181,9 +174,9 @@ export class RabbitMqReceiver implements Receiver {
   }
 
   private settleOne(delivery: Delivery, outcome: Outcome = release): void {
-    if (outcome.type !== 'done') this.returnedMessages.add(delivery.message.properties.messageId);
     switch (outcome.type) {
       case 'done':
+        if (isCopy(delivery.message)) this.subscription.copyListener?.onHandled(delivery.read);
         return delivery.channel.ack(delivery.message);
       case 'retry':
       case 'park':
@@ -200,6 +193,7 @@ export class RabbitMqReceiver implements Receiver {
       // Closing the channel requeues the later messages too, so that they cannot overtake this one.
       void channel.close();
     } else if (deliveriesOf(message) < maxDeliveries) {
+      this.requeues += 1;
       channel.requeue(message);
     } else {
       const policy = { delays: retryDelays.slice(0, 1), jitter: 0 };

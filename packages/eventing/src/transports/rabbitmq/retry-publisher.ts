@@ -1,5 +1,5 @@
 import { pauseBefore, pausedFor } from '../../core/background.js';
-import type { Failed, Failure, Message, Subscription } from '../../core/ports.js';
+import type { Copy, Failed, Failure, Message, Subscription } from '../../core/ports.js';
 import { RefusedCopies } from '../../engine/refused-copies.js';
 import type { Declaration } from './declaration.js';
 import type { Delivery, DeliveryChannel } from './delivery-channel.js';
@@ -24,8 +24,15 @@ export const chooseDestination = (outcome: Failed, retryDelays: readonly number[
   return { type: 'retry-queue', retry: outcome };
 };
 
+const describeCopy = (destination: Destination): Copy => {
+  if (destination.type === 'dead-letter-queue') return { kind: 'dead letter' };
+  const { uncounted, delay } = destination.retry;
+  const kind = uncounted ? 'uncounted retry' : 'retry';
+  return destination.type === 'retry-queue' ? { kind, delay } : { kind };
+};
+
 interface RetryPublisherOptions {
-  readonly subscription: Pick<Subscription, 'service' | 'retryDelays'>;
+  readonly subscription: Pick<Subscription, 'service' | 'retryDelays' | 'copyListener'>;
   readonly publisher: Publisher;
   readonly declaration: Declaration;
   readonly draining: AbortSignal;
@@ -49,7 +56,7 @@ export class RetryPublisher {
     if (destination.type === 'own-queue') await waitInProcess(destination.retry.delay.ms);
     for (let attempt = 0; ; attempt += 1) {
       try {
-        await this.publish(this.buildCopy(read, destination), channel.signal);
+        await this.sendCopy(read, destination, channel.signal);
         channel.ack(message);
         return channel.sendAcks();
       } catch (error) {
@@ -62,7 +69,13 @@ export class RetryPublisher {
     }
   }
 
-  buildCopy(message: Message, destination: Destination): Publication {
+  /** Reports the copy only after the confirm. Its delay begins when RabbitMQ stores it, which can be much later if RabbitMQ is short of memory. */
+  async sendCopy(message: Message, destination: Destination, closed: AbortSignal): Promise<void> {
+    await this.publish(this.buildCopy(message, destination), closed);
+    await this.options.subscription.copyListener?.onCopied(message, describeCopy(destination));
+  }
+
+  private buildCopy(message: Message, destination: Destination): Publication {
     const { queue, deadLetters, retryQueue } = this.options.declaration.namesOf(this.options.subscription.service);
     switch (destination.type) {
       case 'retry-queue': {
@@ -80,7 +93,7 @@ export class RetryPublisher {
    * Resolves when RabbitMQ has confirmed the copy. An unsent copy is withdrawn when `closed` aborts. The publisher gets a signal of its own,
    * because its listener on `closed` would keep the body in memory.
    */
-  async publish(copy: Publication, closed: AbortSignal): Promise<void> {
+  private async publish(copy: Publication, closed: AbortSignal): Promise<void> {
     const waiting = new AbortController();
     const withdraw = (): void => waiting.abort();
     closed.addEventListener('abort', withdraw);

@@ -1,0 +1,91 @@
+// Follows a consumer through the log of one publisher, and finds the events that it has left behind without handling them. The backlog lies ahead
+// of the consumer, so it is never read.
+//
+// A log does not say when an event was published, because transactions commit late and subjects overtake each other. So each check takes a
+// bookmark: the time, and how far the publisher had come by then.
+import type { Checkpoint, EventKey } from '@ordermill/eventing/internal';
+import type { HandledEvent } from './consumer-view.js';
+import type { Bookmark, Entry, MissingEvents, Trail } from './missing-events.js';
+import type { PublisherView } from './publisher-view.js';
+
+/** Without a bookmark, its events wait for the next one. So a backlog delays a proof by about this fraction of its length. */
+const maxBookmarks = 32;
+/** How long one check reads one log. The next check continues there. */
+const maxReadMs = 5_000;
+
+export class LogFollower {
+  private constructor(
+    readonly view: PublisherView,
+    public cursor: Checkpoint,
+    public trail: Trail,
+  ) {}
+
+  /** Continues where the last check ended. */
+  static async resume(view: PublisherView, { cursors, trails = [] }: MissingEvents): Promise<LogFollower> {
+    const publisher = view.service;
+    const cursor = new Map(Object.entries(cursors)).get(publisher) ?? (await view.findFirstCursor());
+    const trail = trails.find((each) => each.publisher === publisher);
+    return new LogFollower(view, cursor, trail ?? { publisher, bookmarks: [], furthest: '0', retriesReadUntil: 0 });
+  }
+
+  async takeBookmark(): Promise<void> {
+    const { bookmarks } = this.trail;
+    const bookmark = await this.view.readBookmarkAfter(bookmarks.at(-1)?.mark ?? this.cursor.last);
+    if (bookmark) this.trail = { ...this.trail, bookmarks: thinOut([...bookmarks, bookmark]) };
+  }
+
+  /**
+   * Looks in the log for the newest event of this publisher that the consumer has handled, and moves `furthest` there. Resolves with the time at
+   * which that event was appended. The search begins at the cursor, or at an earlier suspect, which the event may have overtaken.
+   */
+  async locateNewest(handled: readonly HandledEvent[], suspects: readonly Entry[]): Promise<number | undefined> {
+    const newest = handled.find(({ source }) => source === this.view.source);
+    if (!newest) return undefined;
+
+    let start = BigInt(this.cursor.next ? this.cursor.position : this.cursor.last.newest);
+    for (const { publisher, position } of suspects) {
+      if (publisher === this.view.service && BigInt(position) < start) start = BigInt(position);
+    }
+    const furthest = BigInt(this.trail.furthest);
+    const event = await this.view.findAhead(String(start > furthest ? start : furthest), newest);
+    if (event) this.trail = { ...this.trail, furthest: event.position };
+    return event?.appendedAt;
+  }
+
+  /** Reads the log up to the last bookmark that the consumer has passed, and on to the furthest event that it has handled. */
+  async collectEvents(passedAt: number, room: number): Promise<readonly Entry[]> {
+    const found: Entry[] = [];
+    const deadline = performance.now() + maxReadMs;
+    while (found.length < room && performance.now() < deadline) {
+      const [bookmark, ...later] = this.trail.bookmarks;
+      if (!bookmark) break;
+      const lastPosition = bookmark.at <= passedAt ? undefined : this.trail.furthest;
+      const { unhandled, reached } = await this.view.readUnhandled(this.cursor, bookmark.mark, lastPosition);
+      found.push(...unhandled.map((event) => this.toSuspect(event, bookmark.at)));
+      this.cursor = reached;
+
+      const isBookmarkReached = reached.next === undefined;
+      if (isBookmarkReached) this.trail = { ...this.trail, bookmarks: later };
+      else if (lastPosition !== undefined && BigInt(reached.position) >= BigInt(lastPosition)) break;
+    }
+    return found;
+  }
+
+  /** Finds the retries that were due by a time, and are not handled. */
+  async collectRetries(dueBy: number): Promise<readonly Entry[]> {
+    const { unhandled, reached } = await this.view.readUnhandledRetries(this.trail.retriesReadUntil, dueBy);
+    this.trail = { ...this.trail, retriesReadUntil: reached };
+    return unhandled.map((event) => this.toSuspect(event, dueBy));
+  }
+
+  private toSuspect({ position, time }: EventKey, since: number): Entry {
+    return { publisher: this.view.service, position, time, state: 'suspect', checks: 0, since };
+  }
+}
+
+/** Removes the bookmark whose neighbours are closest to each other, so that the rest stay evenly spread over a backlog. */
+const thinOut = (bookmarks: readonly Bookmark[]): readonly Bookmark[] => {
+  if (bookmarks.length <= maxBookmarks) return bookmarks;
+  const gaps = bookmarks.map((_, index) => (bookmarks[index + 1]?.at ?? Infinity) - (bookmarks[index - 1]?.at ?? -Infinity));
+  return bookmarks.toSpliced(gaps.indexOf(Math.min(...gaps)), 1);
+};

@@ -1,0 +1,220 @@
+import { propertyRuns } from '@ordermill/testbed/unit';
+import { expect } from 'chai';
+import fc from 'fast-check';
+import { Comparison } from '../../src/lost-events/comparison.js';
+import { explainDoubts } from '../../src/lost-events/findings.js';
+import { isLost, nothingMissing } from '../../src/lost-events/missing-events.js';
+import { SimulatedConsumer, type SimulatedEvent, tickMs } from './simulated-consumer.js';
+
+const intervalMs = 20_000;
+const minuteMs = 60_000;
+
+/** A simulated system, and a console that checks it with the real code. */
+class Run {
+  record = nothingMissing;
+  writes = 0;
+  consoleDownUntil = 0;
+  /** The check may wait while the console, RabbitMQ or the consumer is stopped, so its five minutes count from then. */
+  lastBreakAt = 0;
+  readonly system: SimulatedConsumer;
+  /** When the consumer first finished an event that follows a lost one. */
+  private readonly overtakenAt = new Map<SimulatedEvent, number>();
+
+  constructor(
+    prefetch: number,
+    private readonly afterCheck: (run: Run) => void = () => undefined,
+  ) {
+    this.system = new SimulatedConsumer(prefetch);
+    this.system.start();
+  }
+
+  get reported(): readonly string[] {
+    return this.record.entries.filter(isLost).map(({ position }) => position);
+  }
+
+  get lost(): readonly SimulatedEvent[] {
+    return this.system.log.filter(({ lostAt }) => lostAt !== undefined);
+  }
+
+  /** The events that were lost before any delivery, and overtaken more than five minutes ago. */
+  get overdue(): readonly string[] {
+    const isOverdue = (at: number): boolean => this.system.now - Math.max(at, this.lastBreakAt) > 5 * minuteMs;
+    return [...this.overtakenAt].filter(([, at]) => isOverdue(at)).map(([{ position }]) => position);
+  }
+
+  async wait(ms: number): Promise<void> {
+    const { system } = this;
+    for (let waited = 0; waited < ms; waited += tickMs) {
+      system.tick();
+      const canCheck = system.now >= Math.max(this.consoleDownUntil, system.brokerDownUntil);
+      if (!canCheck || system.isPaused || system.running.length === 0) this.lastBreakAt = system.now;
+      const furthest = Number(system.log.findLast(({ handledAt }) => handledAt !== undefined)?.position);
+      for (const event of this.lost) {
+        const isOvertaken = event.deliveries === 0 && Number(event.position) < furthest;
+        if (isOvertaken && !this.overtakenAt.has(event)) this.overtakenAt.set(event, system.now);
+      }
+      if (canCheck && system.now % intervalMs === 0) await this.check();
+    }
+  }
+
+  /** Ends all faults, and waits until every retry was due and judged. */
+  async settle(): Promise<void> {
+    const { system } = this;
+    for (const instance of system.running) system.end(instance, 'stop');
+    Object.assign(system, { isPaused: false, handlerMs: 0 });
+    system.start();
+    await this.wait(35 * minuteMs);
+  }
+
+  private async check(): Promise<void> {
+    const record = await new Comparison(this.system.view(), this.record, intervalMs).run();
+    if (record !== this.record) this.writes += 1;
+    this.record = record;
+    this.afterCheck(this);
+  }
+}
+
+type Step = (run: Run) => unknown;
+
+/** Draws steps that show their name and value when a history fails. */
+const step = <Value>(name: string, values: readonly Value[], act: (run: Run, value: Value) => unknown): fc.Arbitrary<Step> =>
+  fc
+    .constantFrom(...values)
+    .map((value) => Object.assign((run: Run) => act(run, value), { toString: () => `${name}(${value})` }));
+
+const waiting = step('wait', [5_000, 15_000, 45_000, 150_000, 400_000], (run, ms) => run.wait(ms));
+
+/** With one instance, these keep the order of the log, apart from recorded retries. */
+const orderlySteps = [
+  waiting,
+  waiting,
+  waiting,
+  step('publish', [1, 5, 60], ({ system }, count) => system.publish(count)),
+  step('publish failing', [1, 2, 3], ({ system }, failures) =>
+    system.publish(10, { failuresOf: (index) => (index % 3 === 0 ? failures : 0) }),
+  ),
+  step('steady traffic', [5, 20], async (run, rounds) => {
+    for (let round = 0; round < rounds; round += 1) {
+      run.system.publish(2);
+      await run.wait(15_000);
+    }
+  }),
+  step('handler takes', [0, 5_000, 30_000, 400_000], ({ system }, ms) => (system.handlerMs = ms)),
+  step('deploy', ['stop', 'kill'] as const, ({ system }, how) => {
+    for (const instance of system.running) system.end(instance, how);
+    system.start();
+  }),
+  step('pause', [true, false], ({ system }, isPaused) => (isPaused ? system.pause() : (system.isPaused = false))),
+  step('stop the console', [60_000, 600_000], (run, ms) => (run.consoleDownUntil = run.system.now + ms)),
+  step('redrive', [0], ({ system }) => system.redrive()),
+];
+
+const harmlessFaults = [
+  step('commit late', [10_000, 300_000], ({ system }, commitAfterMs) => system.publish(3, { commitAfterMs })),
+  step('add an instance', [0], ({ system }) => system.start()),
+  step(
+    'end an instance',
+    ['stop', 'kill'] as const,
+    ({ system }, how) => system.running[0] && system.end(system.running[0], how),
+  ),
+  step('restart RabbitMQ', [5_000, 400_000], ({ system }, ms) => system.restartBroker(ms)),
+  step('fail the writes', [30_000, 300_000], ({ system }, ms) => (system.writesFailUntil = system.now + ms)),
+  // An instance of 0.8.0 that no console has seen is a stated limit.
+  step('add an instance of 0.8.0', [0], async (run) => {
+    run.consoleDownUntil = 0;
+    await run.wait(Math.max(0, run.system.brokerDownUntil - run.system.now));
+    run.system.start(true);
+    await run.wait(intervalMs + tickMs);
+  }),
+];
+
+const losses = [
+  step('unbind', [5_000, 30_000], ({ system }, ms) => {
+    system.unboundUntil = system.now + ms;
+    system.publish(3);
+  }),
+  step('stray consumer takes', [1, 1_000], ({ system }, count) => system.lose(system.queue.splice(0, count))),
+  step('purge the retries', [0], ({ system }) => system.lose(system.retries.splice(0).map(({ event }) => event))),
+  step('purge the dead letters', [0], ({ system }) => system.lose(system.deadLetters.splice(0))),
+];
+
+const checkHistories = (steps: readonly fc.Arbitrary<Step>[], afterCheck: (run: Run) => void): Promise<void> =>
+  fc.assert(
+    fc.asyncProperty(
+      fc.constantFrom(1, 4, 30),
+      fc.array(fc.oneof(...steps), { maxLength: 40, size: 'max' }),
+      async (prefetch, history) => {
+        const run = new Run(prefetch, afterCheck);
+        await run.wait(intervalMs);
+        for (const act of history) await act(run);
+        await run.settle();
+        expect(run.reported).to.have.members(run.lost.map(({ position }) => position));
+        expect(explainDoubts(run.record)).to.deep.equal([]);
+
+        const { writes } = run;
+        await run.wait(5 * minuteMs);
+        expect(run.writes, 'the writes of an idle system').to.equal(writes);
+      },
+    ),
+    { seed: 108, numRuns: propertyRuns(300) },
+  );
+
+describe('The check for lost events, in simulated histories', () => {
+  it('raises no false alarm, leaves no loss silent for five minutes, and ends with exactly the lost events', () =>
+    checkHistories([...orderlySteps, ...harmlessFaults, ...losses], (run) => {
+      const lost = new Set(run.lost.map(({ position }) => position));
+      expect(
+        run.reported.filter((position) => !lost.has(position)),
+        'false alarms',
+      ).to.deep.equal([]);
+
+      const isWarned = explainDoubts(run.record).length > 0;
+      const reported = new Set(run.reported);
+      if (!isWarned)
+        expect(
+          run.overdue.filter((position) => !reported.has(position)),
+          'silent losses',
+        ).to.deep.equal([]);
+    }));
+
+  it('warns of no backlog that is handled in order, and of no recorded retry', () =>
+    checkHistories(orderlySteps, (run) => {
+      expect(run.reported).to.deep.equal([]);
+      expect(explainDoubts(run.record)).to.deep.equal([]);
+    }));
+
+  it('reports a loss within five minutes after the consumer has passed it, although the backlog never ends', async () => {
+    const run = new Run(4);
+    const { system } = run;
+    system.handlerMs = 5_000;
+    system.publish(100);
+    await run.wait(minuteMs);
+    system.lose(system.queue.splice(-1));
+    await run.wait(intervalMs);
+    while (system.log[100]?.handledAt === undefined) {
+      system.publish(1);
+      await run.wait(5_000);
+    }
+    await run.wait(5 * minuteMs);
+    expect(system.queue).to.not.deep.equal([]);
+    expect(run.reported).to.deep.equal(['100']);
+  });
+
+  it('reads and stores as little beside 5,000 waiting events, retries and dead letters as beside 500', async () => {
+    const measure = async (count: number) => {
+      const run = new Run(4);
+      const { system } = run;
+      system.publish(count, { failuresOf: () => 3 });
+      await run.wait(20 * minuteMs);
+      system.publish(count, { failuresOf: () => 2 });
+      await run.wait(minuteMs);
+      system.handlerMs = 5_000;
+      system.publish(count);
+      await run.wait(minuteMs);
+      system.rowsRead = 0;
+      await run.wait(3 * minuteMs);
+      return { rowsRead: system.rowsRead, entries: run.record.entries.filter(({ state }) => state !== 'dead letter').length };
+    };
+    expect(await measure(5_000)).to.deep.equal(await measure(500));
+  });
+});

@@ -1,0 +1,175 @@
+import { withDeadline } from '../core/background.js';
+import { decodeEnvelope } from '../core/codec.js';
+import type { Queryable } from '../core/database-client.js';
+import type { CloudEvent } from '../core/event.js';
+import type { Copy, CopyListener, Message } from '../core/ports.js';
+import { indexKeyOf } from '../postgres/sql.js';
+
+interface RetryRecorderOptions {
+  readonly database: Queryable;
+  readonly consumer: string;
+  readonly decode: (message: Message) => CloudEvent;
+  /** Of the consumer's retry policy. */
+  readonly jitter: number;
+  readonly onError: (error: unknown) => void;
+}
+
+/** Writes an event's row, or deletes it if `row` is undefined. */
+interface Change {
+  readonly source: string;
+  readonly id: string;
+  readonly row: Row | undefined;
+  /** By the clock of `performance.now()`. */
+  readonly at: number;
+}
+
+interface Row {
+  readonly type: string;
+  /** Both in milliseconds since 1970. */
+  readonly time: number;
+  readonly firstFailedAt: number;
+  readonly kind: Copy['kind'];
+  readonly deliveries: number;
+  readonly delayMs: number;
+  readonly maxDelayMs: number;
+}
+
+const milliseconds = { maxWait: 1_000, late: 5_000 };
+const maxUnwritten = 50_000;
+const maxRowsPerWrite = 1_000;
+
+/**
+ * Keeps a row in eventing.retries for each event that waits in a retry or dead-letter queue. RabbitMQ can only count the messages of a retry
+ * queue, so without the rows the console could not tell a retry from a lost event.
+ *
+ * A retry never depends on its row. If the database fails, the changes wait in memory, and the instance's heartbeat says so.
+ */
+export class RetryRecorder implements CopyListener {
+  /** By event, oldest first. */
+  private readonly unwritten = new Map<string, Change>();
+  private lastWrite = Promise.resolve();
+  private nextWrite: Promise<void> | undefined;
+  private isFailing = false;
+
+  constructor(private readonly options: RetryRecorderOptions) {}
+
+  get isUpToDate(): boolean {
+    return this.lagMs < milliseconds.late;
+  }
+
+  /** Resolves when the row is written, or after a second. It does not wait at all while earlier rows are that late. */
+  async onCopied(message: Message, copy: Copy): Promise<void> {
+    const event = this.identify(message);
+    if (event) await this.record(event, this.buildRow(event, message, copy));
+  }
+
+  onHandled(message: Message): void {
+    const event = this.identify(message);
+    if (event) void this.record(event, undefined);
+  }
+
+  /** Writes the waiting changes, and resolves after a second at the latest. One statement runs at a time, so concurrent calls share the next. */
+  async flush(): Promise<void> {
+    if (this.unwritten.size === 0) return;
+    if (!this.nextWrite) {
+      this.nextWrite = this.lastWrite.then(() => this.writeAll());
+      this.lastWrite = this.nextWrite;
+    }
+    await withDeadline(this.nextWrite, milliseconds.maxWait, () => undefined);
+  }
+
+  private get lagMs(): number {
+    const [oldest] = this.unwritten.values();
+    return oldest ? performance.now() - oldest.at : 0;
+  }
+
+  /** An event of an unknown type cannot be decoded, but it is retried until a newer replica takes it. A message that is no event gets no row. */
+  private identify(message: Message): CloudEvent | undefined {
+    try {
+      return this.options.decode(message);
+    } catch {
+      return readEnvelope(message);
+    }
+  }
+
+  private buildRow({ type, time }: CloudEvent, message: Message, { kind, delay = { ms: 0, tier: 0 } }: Copy): Row {
+    return {
+      type: indexKeyOf(type),
+      time: Date.parse(time) || Date.now(),
+      firstFailedAt: message.firstFailedAt?.getTime() ?? Date.now(),
+      kind,
+      deliveries: message.failedDeliveries + (kind === 'uncounted retry' ? 0 : 1),
+      delayMs: delay.ms,
+      // Only the first message of a retry queue can expire, so a copy can wait as long as the longest delay before it.
+      maxDelayMs: Math.max(delay.ms, delay.tier * (1 + this.options.jitter)),
+    };
+  }
+
+  private async record(event: CloudEvent, row: Row | undefined): Promise<void> {
+    const change = { source: indexKeyOf(event.source), id: indexKeyOf(event.id), row, at: performance.now() };
+    const key = keyOf(change);
+    this.unwritten.delete(key);
+    if (this.unwritten.size < maxUnwritten) this.unwritten.set(key, change);
+    if (this.lagMs < milliseconds.maxWait) await this.flush();
+  }
+
+  /** Never rejects. The changes that fail stay for the next call. */
+  private async writeAll(): Promise<void> {
+    this.nextWrite = undefined;
+    const changes = [...this.unwritten.values()];
+    try {
+      while (changes.length > 0) await this.write(changes.splice(0, maxRowsPerWrite));
+      this.isFailing = false;
+    } catch (cause) {
+      const message = `The retries of ${this.options.consumer} cannot be recorded in eventing.retries. They are still delivered`;
+      if (!this.isFailing) this.options.onError(new Error(message, { cause }));
+      this.isFailing = true;
+    }
+  }
+
+  private async write(changes: readonly Change[]): Promise<void> {
+    const { database, consumer } = this.options;
+    const now = performance.now();
+    const rows = changes.map(({ source, id, row, at }) => ({ source, id, ageMs: now - at, ...row }));
+    await database.query({ text: applyChanges, values: [consumer, JSON.stringify(rows)] });
+    for (const change of changes) {
+      const isStillNewest = this.unwritten.get(keyOf(change)) === change;
+      if (isStillNewest) this.unwritten.delete(keyOf(change));
+    }
+  }
+}
+
+const keyOf = ({ source, id }: Change): string => `${source}\0${id}`;
+
+const readEnvelope = ({ body }: Message): CloudEvent | undefined => {
+  try {
+    return decodeEnvelope({}, body);
+  } catch {
+    return undefined;
+  }
+};
+
+/**
+ * A change that arrives late does not replace a newer one of another instance. `latest_due_at` is never in the past, because the console reads
+ * the rows in its order, and does not look back.
+ */
+const applyChanges = `
+  with changes as (
+    select *, now() - "ageMs" * interval '1 ms' as at from json_to_recordset($2::text::json) as change (
+      source text, id text, "ageMs" float8, type text, time float8, "firstFailedAt" float8, kind text, deliveries integer,
+      "delayMs" float8, "maxDelayMs" float8)),
+  handled as (
+    delete from eventing.retries where ctid = any (array(
+      select known.ctid from changes, lateral (
+        select ctid from eventing.retries
+        where source = changes.source and id = changes.id and service = $1::text and sent_at <= changes.at for update skip locked) known
+      where changes.kind is null)))
+  insert into eventing.retries as known
+    (source, id, service, event_type, event_time, kind, deliveries, first_failed_at, sent_at, due_at, latest_due_at)
+  select source, id, $1::text, type, to_timestamp(time / 1000), kind, deliveries, to_timestamp("firstFailedAt" / 1000), at,
+    at + "delayMs" * interval '1 ms', greatest(now(), at + "maxDelayMs" * interval '1 ms')
+  from changes where kind is not null order by source, id
+  on conflict (source, id, service) do update
+  set event_type = excluded.event_type, event_time = excluded.event_time, kind = excluded.kind, deliveries = excluded.deliveries,
+    first_failed_at = excluded.first_failed_at, sent_at = excluded.sent_at, due_at = excluded.due_at, latest_due_at = excluded.latest_due_at
+  where known.sent_at <= excluded.sent_at`;
