@@ -13,6 +13,10 @@ const minuteMs = 60_000;
 class Run {
   record = nothingMissing;
   writes = 0;
+  /** The steady traffic. Every fourth event fails this often, and every seventh commits this late. */
+  publishesEveryMs = Infinity;
+  failures = 0;
+  commitAfterMs = 0;
   consoleDownUntil = 0;
   /** The check may wait while the console, RabbitMQ or the consumer is stopped, so its five minutes count from then. */
   lastBreakAt = 0;
@@ -32,10 +36,6 @@ class Run {
     return this.record.entries.filter(isLost).map(({ position }) => position);
   }
 
-  get lost(): readonly SimulatedEvent[] {
-    return this.system.log.filter(({ lostAt }) => lostAt !== undefined);
-  }
-
   /** The events that were lost before any delivery, and overtaken more than five minutes ago. */
   get overdue(): readonly string[] {
     const isOverdue = (at: number): boolean => this.system.now - Math.max(at, this.lastBreakAt) > 5 * minuteMs;
@@ -45,12 +45,12 @@ class Run {
   async wait(ms: number): Promise<void> {
     const { system } = this;
     for (let waited = 0; waited < ms; waited += tickMs) {
+      if (system.now % this.publishesEveryMs === 0) this.publishOne();
       system.tick();
       const canCheck = system.now >= Math.max(this.consoleDownUntil, system.brokerDownUntil);
       if (!canCheck || system.isPaused || system.running.length === 0) this.lastBreakAt = system.now;
-      const furthest = Number(system.log.findLast(({ handledAt }) => handledAt !== undefined)?.position);
-      for (const event of this.lost) {
-        const isOvertaken = event.deliveries === 0 && Number(event.position) < furthest;
+      for (const event of system.lost) {
+        const isOvertaken = event.deliveries === 0 && Number(event.position) < system.furthest;
         if (isOvertaken && !this.overtakenAt.has(event)) this.overtakenAt.set(event, system.now);
       }
       if (canCheck && system.now % intervalMs === 0) await this.check();
@@ -63,7 +63,16 @@ class Run {
     for (const instance of system.running) system.end(instance, 'stop');
     Object.assign(system, { isPaused: false, handlerMs: 0 });
     system.start();
+    this.publishesEveryMs = Infinity;
     await this.wait(35 * minuteMs);
+  }
+
+  private publishOne(): void {
+    const { length } = this.system.log;
+    this.system.publish(1, {
+      failures: length % 4 === 0 ? this.failures : 0,
+      commitAfterMs: length % 7 === 0 ? this.commitAfterMs : 0,
+    });
   }
 
   private async check(): Promise<void> {
@@ -82,24 +91,17 @@ const step = <Value>(name: string, values: readonly Value[], act: (run: Run, val
     .constantFrom(...values)
     .map((value) => Object.assign((run: Run) => act(run, value), { toString: () => `${name}(${value})` }));
 
-const waiting = step('wait', [5_000, 15_000, 45_000, 150_000, 400_000], (run, ms) => run.wait(ms));
+const traffic = step('publish every', [5_000, 10_000, 60_000, Infinity], (run, ms) => (run.publishesEveryMs = ms));
+const speed = step('handler takes', [0, 5_000, 10_000, 30_000, 400_000], ({ system }, ms) => (system.handlerMs = ms));
+const failures = step('some events fail', [0, 1, 2, 3], (run, times) => (run.failures = times));
+const waiting = step('wait', [0, 5_000, 15_000, 45_000, 150_000, 400_000], (run, ms) => run.wait(ms));
 
 /** With one instance, these keep the order of the log, apart from recorded retries. */
 const orderlySteps = [
-  waiting,
-  waiting,
-  waiting,
-  step('publish', [1, 5, 60], ({ system }, count) => system.publish(count)),
-  step('publish failing', [1, 2, 3], ({ system }, failures) =>
-    system.publish(10, { failuresOf: (index) => (index % 3 === 0 ? failures : 0) }),
-  ),
-  step('steady traffic', [5, 20], async (run, rounds) => {
-    for (let round = 0; round < rounds; round += 1) {
-      run.system.publish(2);
-      await run.wait(15_000);
-    }
-  }),
-  step('handler takes', [0, 5_000, 30_000, 400_000], ({ system }, ms) => (system.handlerMs = ms)),
+  traffic,
+  speed,
+  failures,
+  step('publish', [3, 25, 60], ({ system }, count) => system.publish(count)),
   step('deploy', ['stop', 'kill'] as const, ({ system }, how) => {
     for (const instance of system.running) system.end(instance, how);
     system.start();
@@ -110,7 +112,7 @@ const orderlySteps = [
 ];
 
 const harmlessFaults = [
-  step('commit late', [10_000, 300_000], ({ system }, commitAfterMs) => system.publish(3, { commitAfterMs })),
+  step('some events commit late', [0, 30_000, 300_000], (run, ms) => (run.commitAfterMs = ms)),
   step('add an instance', [0], ({ system }) => system.start()),
   step(
     'end an instance',
@@ -138,31 +140,34 @@ const losses = [
   step('purge the dead letters', [0], ({ system }) => system.lose(system.deadLetters.splice(0))),
 ];
 
-const checkHistories = (steps: readonly fc.Arbitrary<Step>[], afterCheck: (run: Run) => void): Promise<void> =>
-  fc.assert(
-    fc.asyncProperty(
-      fc.constantFrom(1, 4, 30),
-      fc.array(fc.oneof(...steps), { maxLength: 40, size: 'max' }),
-      async (prefetch, history) => {
-        const run = new Run(prefetch, afterCheck);
-        await run.wait(intervalMs);
-        for (const act of history) await act(run);
-        await run.settle();
-        expect(run.reported).to.have.members(run.lost.map(({ position }) => position));
-        expect(explainDoubts(run.record)).to.deep.equal([]);
+/** Each history begins with some traffic, and time passes after each of its steps. */
+const drawHistory = (steps: readonly fc.Arbitrary<Step>[]): fc.Arbitrary<readonly Step[]> =>
+  fc
+    .tuple(traffic, speed, failures, fc.array(fc.tuple(fc.oneof(...steps), waiting), { maxLength: 20, size: 'max' }))
+    .map((drawn) => drawn.flat(2));
 
-        const { writes } = run;
-        await run.wait(5 * minuteMs);
-        expect(run.writes, 'the writes of an idle system').to.equal(writes);
-      },
-    ),
-    { seed: 108, numRuns: propertyRuns(300) },
-  );
+const checkHistories = (steps: readonly fc.Arbitrary<Step>[], afterCheck: (run: Run) => void): Promise<void> => {
+  const property = fc.asyncProperty(fc.constantFrom(1, 4, 30), drawHistory(steps), async (prefetch, history) => {
+    const run = new Run(prefetch, afterCheck);
+    await run.wait(intervalMs);
+    for (const act of history) await act(run);
+    await run.settle();
+    expect(run.reported).to.have.members(run.system.lost.map(({ position }) => position));
+    expect(explainDoubts(run.record)).to.deep.equal([]);
 
-describe('The check for lost events, in simulated histories', () => {
+    const { writes } = run;
+    await run.wait(5 * minuteMs);
+    expect(run.writes, 'the writes of an idle system').to.equal(writes);
+  });
+  return fc.assert(property, { seed: 1, numRuns: propertyRuns(300) });
+};
+
+describe('The check for lost events, in simulated histories', function () {
+  this.timeout(5 * minuteMs);
+
   it('raises no false alarm, leaves no loss silent for five minutes, and ends with exactly the lost events', () =>
     checkHistories([...orderlySteps, ...harmlessFaults, ...losses], (run) => {
-      const lost = new Set(run.lost.map(({ position }) => position));
+      const lost = new Set(run.system.lost.map(({ position }) => position));
       expect(
         run.reported.filter((position) => !lost.has(position)),
         'false alarms',
@@ -200,13 +205,28 @@ describe('The check for lost events, in simulated histories', () => {
     expect(run.reported).to.deep.equal(['100']);
   });
 
+  it('warns of a loss that a slow consumer had passed just before a deploy requeued its messages', async () => {
+    const run = new Run(30);
+    const { system } = run;
+    system.handlerMs = 30_000;
+    system.publish(20);
+    system.tick();
+    system.lose(system.running[0]?.held.splice(1, 1) ?? []);
+    await run.wait(2 * intervalMs);
+    system.publish(40);
+    for (const instance of system.running) system.end(instance, 'stop');
+    system.start();
+    await run.wait(5 * minuteMs);
+    expect(explainDoubts(run.record).join()).to.include('skipped 1 event');
+  });
+
   it('reads and stores as little beside 5,000 waiting events, retries and dead letters as beside 500', async () => {
     const measure = async (count: number) => {
       const run = new Run(4);
       const { system } = run;
-      system.publish(count, { failuresOf: () => 3 });
+      system.publish(count, { failures: 3 });
       await run.wait(20 * minuteMs);
-      system.publish(count, { failuresOf: () => 2 });
+      system.publish(count, { failures: 2 });
       await run.wait(minuteMs);
       system.handlerMs = 5_000;
       system.publish(count);

@@ -16,7 +16,6 @@ export interface SimulatedEvent extends EventKey {
   deliveries: number;
   publishedAt?: number;
   handledAt?: number;
-  lostAt?: number;
   redrivenAt?: number;
   /** Its row in eventing.retries. */
   row?: { dueAt: number; isDeadLetter: boolean };
@@ -48,6 +47,10 @@ export class SimulatedConsumer {
   writesFailUntil = 0;
   /** How many rows of the log and of the retries the checks have read. */
   rowsRead = 0;
+  /** The events that were lost, and the highest position that was handled. */
+  readonly lost: SimulatedEvent[] = [];
+  furthest = 0;
+  private unpublished: SimulatedEvent[] = [];
   private unwritten: { event: SimulatedEvent; dueAt: number; isDeadLetter: boolean }[] = [];
   private startedAt = 0;
 
@@ -57,11 +60,13 @@ export class SimulatedConsumer {
     return this.instances.filter(({ isKilled }) => !isKilled);
   }
 
-  publish(count: number, { commitAfterMs = 0, failuresOf = (_index: number): number => 0 } = {}): void {
+  publish(count: number, { commitAfterMs = 0, failures = 0 } = {}): void {
     for (let index = 0; index < count; index += 1) {
       const position = String(this.log.length + 1);
       const key = { position, source: '/crm', id: position, type: 'a', subject: 'a', time: this.now, appendedAt: this.now };
-      this.log.push({ ...key, commitsAt: this.now + commitAfterMs, failures: failuresOf(index), deliveries: 0 });
+      const event = { ...key, commitsAt: this.now + commitAfterMs, failures, deliveries: 0 };
+      this.log.push(event);
+      this.unpublished.push(event);
     }
   }
 
@@ -95,7 +100,7 @@ export class SimulatedConsumer {
   }
 
   lose(events: readonly SimulatedEvent[]): void {
-    for (const event of events) event.lostAt = this.now;
+    this.lost.push(...events);
   }
 
   tick(): void {
@@ -111,8 +116,9 @@ export class SimulatedConsumer {
   }
 
   private moveMessages(): void {
-    for (const event of this.log) {
-      if (event.publishedAt !== undefined || event.commitsAt > this.now) continue;
+    const committed = this.unpublished.filter(({ commitsAt }) => commitsAt <= this.now);
+    this.unpublished = this.unpublished.filter(({ commitsAt }) => commitsAt > this.now);
+    for (const event of committed) {
       event.publishedAt = this.now;
       if (this.now <= this.unboundUntil) this.lose([event]);
       else this.queue.push(event);
@@ -129,11 +135,16 @@ export class SimulatedConsumer {
       const [event] = instance.held;
       if (!event || this.now - instance.startedAt < this.handlerMs) return;
       instance.held.shift();
-      // An inbox record has the time at which its transaction began.
-      if (event.failures === 0) event.handledAt = instance.startedAt;
+      if (event.failures === 0) this.succeed(event, instance);
       else this.fail(event, instance);
       instance.startedAt = this.now;
     }
+  }
+
+  /** An inbox record has the time at which its transaction began. */
+  private succeed(event: SimulatedEvent, { startedAt }: Instance): void {
+    event.handledAt = startedAt;
+    this.furthest = Math.max(this.furthest, Number(event.position));
   }
 
   private fail(event: SimulatedEvent, { isOld }: Instance): void {
