@@ -7,22 +7,22 @@ import { checksUntilLost, checksUntilWarning, type Entry, keyOf, maxEntries, typ
 import type { Whereabouts } from './publisher-view.js';
 import { judge, type Sighting, type Situation } from './verdict.js';
 
-/** After a restart, RabbitMQ can hide due retries for 180 seconds. That is nine checks, and one more is the margin. */
-const hiddenChecks = 10;
-
 export class Comparison {
   /** The record as this check has changed it so far. */
   private record: MissingEvents;
   /** One for each publisher that can be read now. The entries of all others stay as they are. */
   private followers: readonly LogFollower[] = [];
+  private readonly hiddenMs: number;
 
-  /** `intervalMs` is the time between two checks of one console. */
+  /** `intervalMs` is the time between two checks of one console, which is 20 seconds except in tests. */
   constructor(
     private readonly consumer: ConsumerView,
     private readonly stored: MissingEvents,
     private readonly intervalMs: number,
   ) {
     this.record = stored;
+    // After a restart, RabbitMQ can hide due retries for 180 seconds. That is nine checks, and one more is the margin.
+    this.hiddenMs = 10 * intervalMs;
   }
 
   /** Resolves with the new record. */
@@ -44,7 +44,11 @@ export class Comparison {
       await this.collectEntries();
       await this.judgeEntries(queue, instances);
     }
-    return this.finish();
+    for (const follower of this.followers) this.record = follower.saveIn(this.record);
+
+    // An idle consumer only passes more time, which is not worth a write.
+    const isIdle = isDeepStrictEqual({ ...this.record, passedAt: stored.passedAt }, stored);
+    return isIdle ? stored : { ...this.record, judgedAt: consumer.now() };
   }
 
   private async noteInstances({ epoch, recordsRetries }: Instances): Promise<void> {
@@ -52,128 +56,90 @@ export class Comparison {
     if (epoch !== this.record.epoch) this.update({ epoch, disturbedAt: now });
 
     const { unrecordedUntil } = this.record;
-    const isFirstCheck = unrecordedUntil === undefined;
-    if (!recordsRetries) this.update({ unrecordedUntil: null });
-    else if (unrecordedUntil === null) this.update({ unrecordedUntil: now });
-    else if (isFirstCheck) this.update({ unrecordedUntil: (await this.consumer.hasRunEarlierRelease()) ? now : 0 });
+    if (!recordsRetries) this.update({ unrecordedUntil: 'now' });
+    else if (unrecordedUntil === 'now') this.update({ unrecordedUntil: now });
+    else if (unrecordedUntil === 'unknown') this.update({ unrecordedUntil: (await this.consumer.wasUpdated()) ? now : 0 });
   }
 
   /** The consumer has passed the present if its queue is empty, and otherwise the time at which its newest handled event was appended. */
   private async noteProgress(queue: Queue): Promise<void> {
-    const { entries, handledUntil = 0 } = this.record;
-    const suspects = entries.filter(({ state }) => state === 'suspect');
+    const suspects = this.record.entries.filter(({ state }) => state === 'suspect');
     if (queue.isEmpty) this.update({ passedAt: queue.readAt });
     if (queue.isEmpty && suspects.length === 0) return;
 
-    const handled = await this.consumer.readNewestHandled(handledUntil);
-    let { passedAt = 0 } = this.record;
+    const { events, handledUntil } = await this.consumer.readNewestHandled(this.record.handledUntil);
     for (const follower of this.followers) {
-      const appendedAt = await follower.locateNewest(handled.events, suspects);
-      passedAt = Math.max(passedAt, appendedAt ?? 0);
+      const newest = await follower.locateNewest(events, suspects);
+      this.update({ handledUntil, passedAt: Math.max(this.record.passedAt, newest?.appendedAt ?? 0) });
     }
-    this.update({ passedAt, handledUntil: handled.until });
   }
 
   /** An event enters the queue when it is published, and again when its retry is due. Both kinds are collected once the consumer has passed them. */
   private async collectEntries(): Promise<void> {
-    const { passedAt = 0 } = this.record;
+    const { passedAt } = this.record;
     const entries = new Map(this.record.entries.map((entry) => [keyOf(entry), entry]));
     for (const follower of this.followers) {
-      const room = maxEntries - entries.size;
-      if (room <= 0) break;
-      const events = await follower.collectEvents(passedAt, room);
+      if (entries.size >= maxEntries) break;
+      const events = await follower.collectEvents(passedAt, maxEntries - entries.size);
       const retries = await follower.collectRetries(passedAt - this.hiddenMs);
       for (const entry of [...events, ...retries]) if (!entries.has(keyOf(entry))) entries.set(keyOf(entry), entry);
     }
     this.update({ entries: [...entries.values()] });
   }
 
+  /** An entry that is looked for and no longer missing leaves the record. Dead letters are looked for only when their queue is read. */
   private async judgeEntries(queue: Queue, instances: Instances): Promise<void> {
     const readsLetters = this.shouldReadLetters(queue);
     const isReadable = ({ publisher }: Entry): boolean => this.followers.some(({ view }) => view.service === publisher);
     const isLookedFor = (entry: Entry): boolean => isReadable(entry) && (readsLetters || entry.state !== 'dead letter');
     const untouched = this.record.entries.filter((entry) => !isLookedFor(entry));
+    const lookedFor = this.record.entries.filter(isLookedFor);
 
-    const missing = await this.lookFor(this.record.entries.filter(isLookedFor));
+    const missing = (await Promise.all(this.followers.map((follower) => follower.keepMissing(lookedFor)))).flat();
     const letterIds = readsLetters ? await this.identifyLetters(queue, missing) : new Set<string>();
-    const situation = this.describeSituation(instances);
-    const judged = missing.map((one) => judge(one.entry, { ...one, place: findPlace(one, instances, letterIds) }, situation));
-    this.update({ entries: [...untouched, ...judged] });
-  }
+    const findPlace = ({ id, isRefused }: Whereabouts): Sighting['place'] => {
+      if (isRefused) return 'stored';
+      if (instances.inFlight.has(id)) return 'in flight';
+      return letterIds.has(id) ? 'dead letter' : undefined;
+    };
 
-  /** Leaves out the events that need no more watching, because they are handled, safe in a table, or will be collected again as retries. */
-  private async lookFor(entries: readonly Entry[]): Promise<readonly Whereabouts[]> {
-    const missing: (readonly Whereabouts[])[] = [];
-    for (const { view, trail } of this.followers) {
-      const own = entries.filter(({ publisher }) => publisher === view.service);
-      const found = await view.search(own, trail);
-      missing.push(found.filter(({ collectableAt = 0 }) => collectableAt <= trail.retriesReadUntil));
-    }
-    return missing.flat();
+    const situation = this.describeSituation(instances);
+    const judged = missing.map((event) => judge(event.entry, { ...event, place: findPlace(event) }, situation));
+    this.update({ entries: [...untouched, ...judged] });
   }
 
   /** Each read counts as a delivery of every dead letter. So the queue is read only if its length has changed, or just before a report. */
   private shouldReadLetters(queue: Queue): boolean {
     const { entries, letters } = this.record;
-    if (entries.length > 0 && queue.deadLetters !== letters.length) return true;
-    return entries.some(
-      ({ state, checks, doubts }) => state === 'suspect' && (checks === checksUntilLost - 1 || doubts === checksUntilWarning - 1),
-    );
+    const isAboutToBeReported = ({ state, checks, overdueChecks }: Entry): boolean =>
+      state === 'suspect' && (checks === checksUntilLost - 1 || overdueChecks === checksUntilWarning - 1);
+    return entries.length > 0 && (queue.deadLetters !== letters.length || entries.some(isAboutToBeReported));
   }
 
-  /** Resolves with the event ids of the dead letters. If the queue cannot be read, only the letters that instances have recorded are known. */
-  private async identifyLetters(
-    { deadLetters: length }: Queue,
-    missing: readonly Whereabouts[],
-  ): Promise<ReadonlySet<string | null>> {
+  /** If the dead-letter queue cannot be read, the letters that instances have recorded stand for it, unless it is too short to have them all. */
+  private async identifyLetters(queue: Queue, missing: readonly Whereabouts[]): Promise<ReadonlySet<string | null>> {
+    const length = queue.deadLetters;
     const ids = await this.consumer.readDeadLetterIds();
-    const recorded = length > 0 ? missing.filter(({ wasDeadLettered }) => wasDeadLettered) : [];
-    this.update({ letters: { length, unread: ids ? 0 : Math.max(0, length - recorded.length) } });
-    return ids ?? new Set(recorded.map(({ id }) => id));
+    const recorded = missing.filter(({ wasDeadLettered }) => wasDeadLettered).map(({ id }) => id);
+    const trusted = recorded.length <= length ? recorded : [];
+    this.update({ letters: { length, unread: ids ? 0 : length - trusted.length } });
+    return ids ?? new Set(trusted);
   }
 
   private describeSituation({ unlisted }: Instances): Situation {
-    const now = this.consumer.now();
-    const { passedAt = 0, disturbedAt = now, unrecordedUntil, letters } = this.record;
+    const { passedAt, disturbedAt, unrecordedUntil, letters } = this.record;
     return {
-      now,
+      now: this.consumer.now(),
       passedAt,
       disturbedAt,
-      unrecordedUntil: unrecordedUntil ?? Infinity,
+      unrecordedUntil: typeof unrecordedUntil === 'number' ? unrecordedUntil : Infinity,
       maxRetryMs: this.consumer.maxRetryMs,
       hiddenMs: this.hiddenMs,
       hasUnidentified: unlisted > 0 || letters.unread > 0,
     };
   }
 
-  private finish(): MissingEvents {
-    const { stored } = this;
-    const cursors = Object.fromEntries(this.followers.map(({ view, cursor }) => [view.service, cursor]));
-    const trails = new Map(
-      [...(stored.trails ?? []), ...this.followers.map(({ trail }) => trail)].map((one) => [one.publisher, one]),
-    );
-    this.update({ cursors: { ...stored.cursors, ...cursors }, trails: [...trails.values()] });
-
-    // An idle consumer only passes more time, which is not worth a write.
-    const isIdle = isDeepStrictEqual({ ...this.record, passedAt: 0 }, { ...stored, passedAt: 0 });
-    return isIdle ? stored : { ...this.record, judgedAt: this.consumer.now() };
-  }
-
-  private get hiddenMs(): number {
-    return hiddenChecks * this.intervalMs;
-  }
-
   private update(change: Partial<MissingEvents>): void {
     this.record = { ...this.record, ...change };
   }
 }
-
-const findPlace = (
-  { id, isRefused }: Whereabouts,
-  { inFlight }: Instances,
-  letterIds: ReadonlySet<string | null>,
-): Sighting['place'] => {
-  if (isRefused) return 'stored';
-  if (inFlight.has(id)) return 'in flight';
-  return letterIds.has(id) ? 'dead letter' : undefined;
-};

@@ -72,10 +72,10 @@ export class ConsumerView {
   }
 
   /**
-   * For each source, the newest event among those that the consumer began to handle after a time. The next call can continue from `until`.
+   * For each source, the newest event among those that the consumer began to handle after a time. The next call can continue from `handledUntil`.
    * Busy consumers may share the inbox, so the search goes back at most an hour, and is skipped during a pause.
    */
-  async readNewestHandled(after: number): Promise<{ readonly events: readonly HandledEvent[]; readonly until: number }> {
+  async readNewestHandled(after: number): Promise<{ events: readonly HandledEvent[]; handledUntil: number }> {
     const { database, consumer } = this.subscription;
     const events = await database.query<HandledEvent & { until: number }>({
       text: `select distinct on (source) source, id, round(date_part('epoch', event_time) * 1000) as time,
@@ -87,11 +87,11 @@ export class ConsumerView {
              order by source, event_time desc, handled_at desc, length(id)`,
       values: [consumer, new Date(Math.max(after, this.now() - 3_600_000)), this.publishers.map(({ source }) => source)],
     });
-    return { events, until: events[0]?.until ?? after };
+    return { events, handledUntil: events[0]?.until ?? after };
   }
 
   /** Whether the consumer's database was in use before retries were recorded. The versions of a new database are applied together. */
-  async hasRunEarlierRelease(): Promise<boolean> {
+  async wasUpdated(): Promise<boolean> {
     if (!this.broker) return false;
     const text = 'select 1 from eventing.schema_versions where version <= 11 having count(distinct applied_at) > 1';
     return (await this.subscription.database.query({ text })).length > 0;

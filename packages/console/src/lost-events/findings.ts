@@ -125,7 +125,7 @@ const doubtTexts: Readonly<Record<Doubt, string>> = {
 };
 
 export const explainDoubts = ({ entries }: MissingEvents): readonly string[] => {
-  const doubtful = entries.filter(({ state, doubts = 0 }) => state === 'suspect' && doubts >= checksUntilWarning);
+  const doubtful = entries.filter(({ state, overdueChecks = 0 }) => state === 'suspect' && overdueChecks >= checksUntilWarning);
   const reasons = [...groupBy(doubtful, ({ doubt = 'overtaken' }) => doubt)].map(
     ([doubt, { length }]) => `it has skipped ${counted(length, 'event')}, and ${doubtTexts[doubt]}`,
   );

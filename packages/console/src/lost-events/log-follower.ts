@@ -6,9 +6,9 @@
 import type { Checkpoint, EventKey } from '@ordermill/eventing/internal';
 import type { HandledEvent } from './consumer-view.js';
 import type { Bookmark, Entry, MissingEvents, Trail } from './missing-events.js';
-import type { PublisherView } from './publisher-view.js';
+import type { PublisherView, Whereabouts } from './publisher-view.js';
 
-/** Without a bookmark, its events wait for the next one. So a backlog delays a proof by about this fraction of its length. */
+/** When a bookmark is removed, its events wait for the next one. So in a backlog, a proof can be late by a thirtieth of the backlog's duration. */
 const maxBookmarks = 32;
 /** How long one check reads one log. The next check continues there. */
 const maxReadMs = 5_000;
@@ -16,16 +16,20 @@ const maxReadMs = 5_000;
 export class LogFollower {
   private constructor(
     readonly view: PublisherView,
-    public cursor: Checkpoint,
-    public trail: Trail,
+    private cursor: Checkpoint,
+    private trail: Trail,
   ) {}
 
   /** Continues where the last check ended. */
-  static async resume(view: PublisherView, { cursors, trails = [] }: MissingEvents): Promise<LogFollower> {
-    const publisher = view.service;
-    const cursor = new Map(Object.entries(cursors)).get(publisher) ?? (await view.findFirstCursor());
-    const trail = trails.find((each) => each.publisher === publisher);
-    return new LogFollower(view, cursor, trail ?? { publisher, bookmarks: [], furthest: '0', retriesReadUntil: 0 });
+  static async resume(view: PublisherView, { cursors, trails }: MissingEvents): Promise<LogFollower> {
+    const cursor = new Map(Object.entries(cursors)).get(view.service) ?? (await view.findFirstCursor());
+    const trail = new Map(Object.entries(trails)).get(view.service) ?? { bookmarks: [], furthest: '0', retriesReadUntil: 0 };
+    return new LogFollower(view, cursor, trail);
+  }
+
+  saveIn({ cursors, trails, ...record }: MissingEvents): MissingEvents {
+    const { service } = this.view;
+    return { ...record, cursors: { ...cursors, [service]: this.cursor }, trails: { ...trails, [service]: this.trail } };
   }
 
   async takeBookmark(): Promise<void> {
@@ -35,13 +39,14 @@ export class LogFollower {
   }
 
   /**
-   * Looks in the log for the newest event of this publisher that the consumer has handled, and moves `furthest` there. Resolves with the time at
-   * which that event was appended. The search begins at the cursor, or at an earlier suspect, which the event may have overtaken.
+   * Looks in the log for the newest event of this publisher that the consumer has handled, and moves `furthest` there.
+   * The search begins at the cursor, or at an earlier suspect, which the event may have overtaken.
    */
-  async locateNewest(handled: readonly HandledEvent[], suspects: readonly Entry[]): Promise<number | undefined> {
+  async locateNewest(handled: readonly HandledEvent[], suspects: readonly Entry[]): Promise<EventKey | undefined> {
     const newest = handled.find(({ source }) => source === this.view.source);
     if (!newest) return undefined;
 
+    // A cursor has `next` while it stands between two bookmarks.
     let start = BigInt(this.cursor.next ? this.cursor.position : this.cursor.last.newest);
     for (const { publisher, position } of suspects) {
       if (publisher === this.view.service && BigInt(position) < start) start = BigInt(position);
@@ -49,7 +54,7 @@ export class LogFollower {
     const furthest = BigInt(this.trail.furthest);
     const event = await this.view.findAhead(String(start > furthest ? start : furthest), newest);
     if (event) this.trail = { ...this.trail, furthest: event.position };
-    return event?.appendedAt;
+    return event;
   }
 
   /** Reads the log up to the last bookmark that the consumer has passed, and on to the furthest event that it has handled. */
@@ -59,14 +64,15 @@ export class LogFollower {
     while (found.length < room && performance.now() < deadline) {
       const [bookmark, ...later] = this.trail.bookmarks;
       if (!bookmark) break;
-      const lastPosition = bookmark.at <= passedAt ? undefined : this.trail.furthest;
-      const { unhandled, reached } = await this.view.readUnhandled(this.cursor, bookmark.mark, lastPosition);
+      const isPassed = bookmark.at <= passedAt;
+      const stopAt = isPassed ? bookmark.mark.newest : this.trail.furthest;
+      const { unhandled, reached } = await this.view.readUnhandled(this.cursor, bookmark.mark, stopAt);
       found.push(...unhandled.map((event) => this.toSuspect(event, bookmark.at)));
       this.cursor = reached;
 
       const isBookmarkReached = reached.next === undefined;
       if (isBookmarkReached) this.trail = { ...this.trail, bookmarks: later };
-      else if (lastPosition !== undefined && BigInt(reached.position) >= BigInt(lastPosition)) break;
+      else if (BigInt(reached.position) >= BigInt(stopAt)) break;
     }
     return found;
   }
@@ -76,6 +82,14 @@ export class LogFollower {
     const { unhandled, reached } = await this.view.readUnhandledRetries(this.trail.retriesReadUntil, dueBy);
     this.trail = { ...this.trail, retriesReadUntil: reached };
     return unhandled.map((event) => this.toSuspect(event, dueBy));
+  }
+
+  /** Leaves out the entries that need no more watching: their events are handled, safe in a table, or will be collected again as retries. */
+  async keepMissing(entries: readonly Entry[]): Promise<readonly Whereabouts[]> {
+    const own = entries.filter(({ publisher }) => publisher === this.view.service);
+    const willBeCollected = ({ collectableAt }: Whereabouts): boolean =>
+      collectableAt !== undefined && collectableAt > this.trail.retriesReadUntil;
+    return (await this.view.search(own, this.trail)).filter((event) => !willBeCollected(event));
   }
 
   private toSuspect({ position, time }: EventKey, since: number): Entry {

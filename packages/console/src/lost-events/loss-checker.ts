@@ -138,6 +138,6 @@ export class LossChecker {
 
 const withoutPublisher = (missing: MissingEvents, service: string): MissingEvents => {
   const { [service]: _cursor, ...cursors } = missing.cursors;
-  const isOfOther = ({ publisher }: { readonly publisher: string }): boolean => publisher !== service;
-  return { ...missing, cursors, trails: missing.trails?.filter(isOfOther) ?? [], entries: missing.entries.filter(isOfOther) };
+  const { [service]: _trail, ...trails } = missing.trails;
+  return { ...missing, cursors, trails, entries: missing.entries.filter(({ publisher }) => publisher !== service) };
 };

@@ -41,7 +41,7 @@ export class MissingEventsStore {
     const revision = row?.revision ?? null;
     // A record that was saved during the query is newer than the row.
     if (revision !== known.revision && this.known === known) {
-      this.known = { revision, account: parseRecord(row?.account ?? nothingMissing, row?.letters ?? []) };
+      this.known = { revision, account: parseRecord(row?.account ?? {}, row?.letters ?? []) };
       this.storedLetters = row && JSON.stringify(row.letters ?? []);
     }
     return this.known;
@@ -93,12 +93,12 @@ export class MissingEventsStore {
 
 const isLetter = ({ state }: Entry): boolean => state === 'dead letter';
 
-/** A console of 0.8.0 adds these fields, among others, whenever it checks. */
-type StoredRecord = MissingEvents & { readonly samples?: unknown; readonly lists?: unknown };
+/** A console of 0.8.0 writes `samples` or `lists` whenever it checks, and lacks the newer fields. */
+type StoredRecord = Partial<MissingEvents> & { readonly samples?: unknown; readonly lists?: unknown };
 
 /** While a console of 0.8.0 was checking, instances of 0.8.0 may have run unnoticed, and sent retries that have no row. */
-const parseRecord = ({ samples, lists, ...record }: StoredRecord, letters: readonly Entry[]): MissingEvents => {
-  const entries = [...letters, ...record.entries];
+const parseRecord = ({ samples, lists, entries = [], ...fields }: StoredRecord, letters: readonly Entry[]): MissingEvents => {
+  const record = { ...nothingMissing, ...fields, entries: [...letters, ...entries] };
   const isFromEarlierConsole = samples !== undefined || lists !== undefined;
-  return isFromEarlierConsole ? { ...record, entries, unrecordedUntil: null } : { ...record, entries };
+  return isFromEarlierConsole ? { ...record, unrecordedUntil: 'now' } : record;
 };

@@ -1,23 +1,23 @@
 // The record of one consumer: how far the check has followed it, and the events up to there that its inbox lacks. A console of 0.8.0 can share
-// the stored record during an update, so the fields that it knows keep their meaning, and the others are optional.
+// the stored record during an update, so the fields that it knows keep their meaning.
 import type { Checkpoint, LogMark } from '@ordermill/eventing/internal';
 
 /** All times are in milliseconds since 1970, by the clock of the consumer's database. */
 export interface MissingEvents {
   /** How far each publisher's log has been compared with the inbox. */
   readonly cursors: Readonly<Record<string, Checkpoint>>;
-  readonly trails?: readonly Trail[];
+  readonly trails: Readonly<Record<string, Trail>>;
   readonly entries: readonly Entry[];
   /** The time of the last check that changed the record. */
   readonly judgedAt: number;
-  /** For these three, see `Situation`. `unrecordedUntil` is null while an instance does not record its retries. */
-  readonly passedAt?: number;
-  readonly disturbedAt?: number;
-  readonly unrecordedUntil?: number | null;
+  /** For these three, see `Situation`. `unrecordedUntil` is `now` while an instance does not record its retries, and `unknown` before the first check. */
+  readonly passedAt: number;
+  readonly disturbedAt: number;
+  readonly unrecordedUntil: number | 'now' | 'unknown';
   /** The state of the instances at the last check. A change is a disturbance. */
-  readonly epoch?: string;
+  readonly epoch: string;
   /** The inbox has been searched for the consumer's progress up to this time. */
-  readonly handledUntil?: number;
+  readonly handledUntil: number;
   /** The length of the dead-letter queue when the console last tried to read it, and how many of its letters it could not identify. */
   readonly letters: { readonly length: number; readonly unread: number };
   /** By publisher. See log-witnesses.ts. */
@@ -28,7 +28,6 @@ export interface MissingEvents {
 
 /** How far the consumer has come with the events of one publisher. See log-follower.ts. */
 export interface Trail {
-  readonly publisher: string;
   /** Those that the cursor has not reached, oldest first. */
   readonly bookmarks: readonly Bookmark[];
   /** The highest position that the consumer was seen to handle. */
@@ -56,7 +55,7 @@ export interface Entry {
   /** When it entered its state. For a new suspect, a time by which it had been published. */
   readonly since?: number;
   /** How many checks in a row have found a suspect not to be under way, and what last stood in the way of a proof. */
-  readonly doubts?: number;
+  readonly overdueChecks?: number;
   readonly doubt?: Doubt;
 }
 
@@ -73,8 +72,14 @@ export interface Witnesses {
 
 export const nothingMissing: MissingEvents = {
   cursors: {},
+  trails: {},
   entries: [],
   judgedAt: 0,
+  passedAt: 0,
+  disturbedAt: 0,
+  unrecordedUntil: 'unknown',
+  epoch: '',
+  handledUntil: 0,
   unseen: [],
   letters: { length: 0, unread: 0 },
   witnesses: {},

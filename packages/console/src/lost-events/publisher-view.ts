@@ -56,7 +56,7 @@ export class PublisherView {
   }
 
   /** Reads one page of the log. */
-  async readUnhandled(after: Checkpoint, upTo: LogMark, lastPosition: string | undefined) {
+  async readUnhandled(after: Checkpoint, upTo: LogMark, lastPosition: string) {
     const { publisher, subscription, service } = this;
     const patterns = subscription.bindings.map(({ pattern }) => pattern);
     const { events, reached } = await readPublishedKeys(publisher.database, { service, patterns, after, upTo, lastPosition });
@@ -90,7 +90,7 @@ export class PublisherView {
     return unhandled.flatMap((event) => {
       const entry = byPosition.get(event.position);
       const traces = tracesOf(event);
-      if (!entry || traces.has('dropped') || traces.has('stored')) return [];
+      if (!entry || traces.has('dropped') || traces.has('at consumer')) return [];
       const returnTimes = [traces.get('retry'), traces.get('redriven')].filter((time) => time !== undefined);
       const isCollectable = event.source === this.source && isFindableByTime(event);
       return {

@@ -3,8 +3,9 @@
 //   An event is lost if it is nowhere, although the consumer has passed the last moment at which the event can have entered its queue.
 //
 // RabbitMQ cannot list a queue, but it delivers in order. So the consumer has passed a moment once its queue was empty after that moment, or once
-// it has handled an event that was appended after that moment.
-import { checksUntilLost, checksUntilWarning, type Doubt, type Entry, isLost } from './missing-events.js';
+// it has handled an event that was appended after that moment. An event that the consumer has skipped, but that this rule cannot prove to be lost,
+// gets a warning instead.
+import { checksUntilLost, checksUntilWarning, type Doubt, type Entry } from './missing-events.js';
 
 /** What one check has found out about a missing event. All times are in milliseconds since 1970. */
 export interface Sighting {
@@ -39,23 +40,28 @@ export interface Situation {
 /** Returns the entry as it stands after this check. */
 export const judge = (entry: Entry, sighting: Sighting, situation: Situation): Entry => {
   const { now } = situation;
+  const { since = now } = entry;
   if (sighting.place === entry.state) return { ...entry, checks: Math.min(entry.checks + 1, checksUntilLost) };
   if (sighting.place) return withState(entry, sighting.place, now);
 
-  if (entry.state === 'resent' && !sighting.isReplaying) return withState(entry, 'lost', now);
-  if (isLost(entry)) return entry;
+  if (entry.state === 'lost') return entry;
+  if (entry.state === 'resent') {
+    if (sighting.isReplaying) return withState(entry, 'resent', now);
+    const mayBeQueued = situation.passedAt < since;
+    return mayBeQueued ? entry : withState(entry, 'lost', now);
+  }
   // The event has left the place where the last check saw it, perhaps for the queue.
   if (entry.state !== 'suspect') return withState(entry, 'suspect', now);
 
-  const { since = now } = entry;
   const verdict = weigh(since, sighting, situation);
   if (verdict === 'under way') return withState(entry, 'suspect', since);
 
-  const doubts = Math.min((entry.doubts ?? 0) + 1, checksUntilWarning);
-  if (verdict !== 'gone') return { ...entry, checks: 0, doubts, doubt: verdict };
+  // `status` warns of a suspect whose `overdueChecks` have reached this limit.
+  const overdueChecks = Math.min((entry.overdueChecks ?? 0) + 1, checksUntilWarning);
+  if (verdict !== 'gone') return { ...entry, checks: 0, overdueChecks, doubt: verdict };
 
   const checks = entry.checks + 1;
-  return checks < checksUntilLost ? { ...entry, checks, doubts } : withState(entry, 'lost', now);
+  return checks < checksUntilLost ? { ...entry, checks, overdueChecks } : withState(entry, 'lost', now);
 };
 
 /** The rule, for an event that is nowhere. `since` is when it was published, or left the place where it was last seen. */
@@ -72,8 +78,10 @@ const weigh = (since: number, sighting: Sighting, situation: Situation): 'under 
   // A restart of RabbitMQ shows as a disturbance, and the time for which it hides retries counts from there.
   if (isRetry && passedAt < disturbedAt + hiddenMs) return 'hidden retry';
 
-  const lastUnrecordedDueAt = Math.max(unrecordedUntil + maxRetryMs, disturbedAt);
-  if (appendedAt <= unrecordedUntil && passedAt < lastUnrecordedDueAt + hiddenMs) return 'unrecorded retry';
+  // A retry without a row may have been sent at the last possible moment, and with the longest delay.
+  const mayHaveUnrecordedRetry = appendedAt <= unrecordedUntil;
+  const unrecordedDueAt = unrecordedUntil + maxRetryMs;
+  if (mayHaveUnrecordedRetry && passedAt < Math.max(unrecordedDueAt, disturbedAt) + hiddenMs) return 'unrecorded retry';
 
   return situation.hasUnidentified ? 'unidentified messages' : 'gone';
 };

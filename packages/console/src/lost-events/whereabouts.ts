@@ -35,13 +35,13 @@ export const keepUnqueued = async (
 
 interface Trace {
   readonly id: string;
-  /** `stored` is in a table of the consumer, `refused` is held by the publisher, and `dropped` was discarded, cancelled or erased on purpose. */
-  readonly kind: 'stored' | 'refused' | 'dropped' | 'redriven' | 'retry' | 'dead-lettered';
+  /** `at consumer` is in one of its tables, `refused` is held by the publisher, and `dropped` was discarded, cancelled or erased on purpose. */
+  readonly kind: 'at consumer' | 'refused' | 'dropped' | 'redriven' | 'retry' | 'dead-lettered';
   /** When an operator acted, or when the retry is due. */
   readonly at?: Date | null;
 }
 
-/** Resolves with a function that gives the kinds of an event's traces, each with its latest time. */
+/** Resolves with a function that gives the kinds of an event's traces, each with its latest time. A trace without a time has Infinity. */
 export const searchTables = async (
   { database, consumer, canReadRetries, clockOffsetMs }: Subscription,
   { database: publisher, clockOffsetMs: publisherOffsetMs }: Pick<Publisher, 'database' | 'clockOffsetMs'>,
@@ -50,13 +50,13 @@ export const searchTables = async (
   const ids = events.map(({ id }) => id);
   // An edit can change the id of an event, and its original must not be sent again.
   const atConsumer = await database.query<Trace>({
-    text: `select event_id as id, 'stored' as kind, null::timestamptz as at from eventing.jobs
+    text: `select event_id as id, 'at consumer' as kind, null::timestamptz as at from eventing.jobs
            where consumer = $1 and key is null and event_id = any($2)
            union all
-           select event_id, 'stored', null from eventing.held_events join eventing.held_subjects on id = subject_id
+           select event_id, 'at consumer', null from eventing.held_events join eventing.held_subjects on id = subject_id
            where consumer = $1 and event_id = any($2)
            union all
-           select event_id, 'stored', null from eventing.dead_letters where service = $1 and event_id = any($2)
+           select event_id, 'at consumer', null from eventing.dead_letters where service = $1 and event_id = any($2)
            union all
            select event_id, 'dropped', null from eventing.job_results where consumer = $1 and event_id = any($2) and state = 'cancelled'
            union all

@@ -3,7 +3,8 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 import { Comparison } from '../../src/lost-events/comparison.js';
 import { explainDoubts } from '../../src/lost-events/findings.js';
-import { isLost, nothingMissing } from '../../src/lost-events/missing-events.js';
+import { type Entry, isLost, nothingMissing } from '../../src/lost-events/missing-events.js';
+import { judge } from '../../src/lost-events/verdict.js';
 import { SimulatedConsumer, type SimulatedEvent, tickMs } from './simulated-consumer.js';
 
 const intervalMs = 20_000;
@@ -113,6 +114,10 @@ const orderlySteps = [
 
 const harmlessFaults = [
   step('some events commit late', [0, 30_000, 300_000], (run, ms) => (run.commitAfterMs = ms)),
+  step('commit behind later events', [25], ({ system }, count) => {
+    system.publish(1, { commitAfterMs: 2 * tickMs });
+    system.publish(count);
+  }),
   step('add an instance', [0], ({ system }) => system.start()),
   step(
     'end an instance',
@@ -208,16 +213,25 @@ describe('The check for lost events, in simulated histories', function () {
   it('warns of a loss that a slow consumer had passed just before a deploy requeued its messages', async () => {
     const run = new Run(30);
     const { system } = run;
-    system.handlerMs = 30_000;
+    system.handlerMs = 15_000;
     system.publish(20);
     system.tick();
     system.lose(system.running[0]?.held.splice(1, 1) ?? []);
     await run.wait(2 * intervalMs);
     system.publish(40);
+    system.handlerMs = 10 * minuteMs;
     for (const instance of system.running) system.end(instance, 'stop');
     system.start();
     await run.wait(5 * minuteMs);
     expect(explainDoubts(run.record).join()).to.include('skipped 1 event');
+  });
+
+  it('keeps a resent event from being resent again until the consumer has passed its replay', () => {
+    const entry: Entry = { publisher: 'crm', position: '1', time: 0, state: 'resent', checks: 0, since: 100 };
+    const sighting = { place: undefined, appendedAt: 1, retryDueAt: undefined, isOvertaken: true, isReplaying: false };
+    const situation = { now: 900, disturbedAt: 0, unrecordedUntil: 0, maxRetryMs: 0, hiddenMs: 0, hasUnidentified: false };
+    const states = [99, 100].map((passedAt) => judge(entry, sighting, { ...situation, passedAt }).state);
+    expect(states).to.deep.equal(['resent', 'lost']);
   });
 
   it('reads and stores as little beside 5,000 waiting events, retries and dead letters as beside 500', async () => {

@@ -173,7 +173,7 @@ export class SimulatedConsumer {
       publishers: [this.viewPublisher()],
       maxRetryMs: Math.max(...retryDelays),
       now: () => this.now,
-      hasRunEarlierRelease: async () => false,
+      wasUpdated: async () => false,
       readDeadLetterIds: async () => new Set(this.deadLetters.map(({ id }) => id)),
       readInstances: async () => {
         const alive = this.instances.flatMap(({ id, heartbeat }) =>
@@ -194,7 +194,7 @@ export class SimulatedConsumer {
       },
       readNewestHandled: async (after) => {
         const recent = this.log.filter(({ handledAt = 0 }) => handledAt > after);
-        return { events: recent.slice(-1), until: Math.max(after, ...recent.map(({ handledAt = 0 }) => handledAt)) };
+        return { events: recent.slice(-1), handledUntil: Math.max(after, ...recent.map(({ handledAt = 0 }) => handledAt)) };
       },
     };
     return view as ConsumerView;
@@ -213,9 +213,11 @@ export class SimulatedConsumer {
         return { at: this.now, mark: { snapshot: String(this.now), newest: published.at(-1)?.position ?? '0' } };
       },
       findAhead: async (position, { id }) => (Number(id) > Number(position) ? this.log[Number(id) - 1] : undefined),
-      readUnhandled: async ({ last, position }, next, lastPosition = next.newest) => {
-        const edge = Math.max(Number(position), Math.min(Number(lastPosition), Number(next.newest)));
-        const events = this.log.slice(Number(position), edge).filter((event) => isIn(event, next) && !isIn(event, last));
+      readUnhandled: async ({ last, ...cursor }, next, lastPosition) => {
+        const isNew = (event: SimulatedEvent): boolean => isIn(event, next) && !isIn(event, last);
+        const start = cursor.next ? Number(cursor.position) : this.log.findIndex(isNew);
+        const edge = Math.max(start, Math.min(Number(lastPosition), Number(next.newest)));
+        const events = this.log.slice(start, edge).filter(isNew);
         this.rowsRead += events.length;
         const reached: Checkpoint =
           edge >= Number(next.newest) ? { last: next, position: '0' } : { last, next, position: String(edge) };

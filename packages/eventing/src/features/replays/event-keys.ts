@@ -64,7 +64,9 @@ export const readPublishedKeys = async (
   const isUnderWay = after.next !== undefined && isSameMark(after.next, upTo ?? after.next);
   const start = isUnderWay ? after : await beginRead(database, query);
   const { last, next, position } = start;
-  if (!next || (lastPosition !== undefined && BigInt(lastPosition) <= BigInt(position))) return { events: [], reached: start };
+  if (!next) return { events: [], reached: start };
+  const endsEarly = lastPosition !== undefined && BigInt(lastPosition) < BigInt(next.newest);
+  if (endsEarly && BigInt(lastPosition) <= BigInt(position)) return { events: [], reached: start };
   const [page] = await database.query<{ edge: string }>({
     text: `select least($2::text::bigint, $3::text::bigint, (
              select position from eventing.event_log where position > $1::text::bigint order by position offset ${pageSize - 1} limit 1)
