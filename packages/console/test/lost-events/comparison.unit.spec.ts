@@ -90,7 +90,7 @@ type Step = (run: Run) => unknown;
 const step = <Value>(name: string, values: readonly Value[], act: (run: Run, value: Value) => unknown): fc.Arbitrary<Step> =>
   fc
     .constantFrom(...values)
-    .map((value) => Object.assign((run: Run) => act(run, value), { toString: () => `${name}(${value})` }));
+    .map((value) => Object.assign((run: Run) => act(run, value), { toString: () => `${name}(${String(value)})` }));
 
 const traffic = step('publish every', [5_000, 10_000, 60_000, Infinity], (run, ms) => (run.publishesEveryMs = ms));
 const speed = step('handler takes', [0, 5_000, 10_000, 30_000, 400_000], ({ system }, ms) => (system.handlerMs = ms));

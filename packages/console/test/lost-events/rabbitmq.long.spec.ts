@@ -402,9 +402,10 @@ describe('The check for lost events on RabbitMQ', () => {
     await system.publish([...numbered('retry', 50), ...numbered('letter', 50)]);
     await system.untilLength(`.retry.${hourMs}`, 50);
     await system.untilRow('retries having count(*) = 100');
-    const readRows = async () =>
-      (await system.pools.mail.query(`select revision, length(account::text) from eventing.consumer_accounts order by consumer`))
-        .rows;
+    const readRows = () =>
+      system.databases[1].query<{ revision: string; length: number }>({
+        text: 'select revision, length(account::text) from eventing.consumer_accounts order by consumer',
+      });
     // The heartbeat may still list events that have left the instance.
     await until(async () => (await readInFlight(system.databases[1], 'mail.send'))?.ids.length === 0, Boolean, {
       timeoutMs: 30_000,
@@ -417,8 +418,9 @@ describe('The check for lost events on RabbitMQ', () => {
     await handle('new');
     await system.findLost();
     const rows = await readRows();
-    expect(rows[0].revision).to.not.equal(record.revision);
-    expect(rows[0].length).to.be.below(1_000);
+    expect(rows[0]?.revision).to.not.equal(record?.revision);
+    expect(rows[0]?.length).to.be.below(1_000);
+    expect(letters?.length).to.be.above(1_000);
     expect(rows[1]).to.deep.equal(letters);
   });
 

@@ -51,7 +51,7 @@ export class SimulatedConsumer {
   readonly lost: SimulatedEvent[] = [];
   furthest = 0;
   private unpublished: SimulatedEvent[] = [];
-  private unwritten: { event: SimulatedEvent; dueAt: number; isDeadLetter: boolean }[] = [];
+  private readonly unwritten: { event: SimulatedEvent; dueAt: number; isDeadLetter: boolean }[] = [];
   private startedAt = 0;
 
   constructor(private readonly prefetch: number) {}
