@@ -3,13 +3,22 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ConsumerView, Instances, Queue } from './consumer-view.js';
 import { LogFollower } from './log-follower.js';
-import { checksUntilLost, checksUntilWarning, type Entry, keyOf, maxEntries, type MissingEvents } from './missing-events.js';
+import {
+  checksUntilLost,
+  checksUntilWarning,
+  type Entry,
+  keyOf,
+  maxEntries,
+  type MissingEvents,
+  noProgress,
+  type Progress,
+} from './missing-events.js';
 import type { Whereabouts } from './publisher-view.js';
 import { judge, type Sighting, type Situation } from './verdict.js';
 
 export class Comparison {
   /** The record as this check has changed it so far. */
-  private record: MissingEvents;
+  private record: MissingEvents & Progress;
   /** One for each publisher that can be read now. The entries of all others stay as they are. */
   private followers: readonly LogFollower[] = [];
   private readonly hiddenMs: number;
@@ -20,7 +29,7 @@ export class Comparison {
     private readonly stored: MissingEvents,
     private readonly intervalMs: number,
   ) {
-    this.record = stored;
+    this.record = { ...noProgress, ...stored };
     // After a restart, RabbitMQ can hide due retries for 180 seconds. That is nine checks, and one more is the margin.
     this.hiddenMs = 10 * intervalMs;
   }
@@ -33,7 +42,7 @@ export class Comparison {
     if (isTooSoon) return stored;
 
     // The bookmarks come first, because an empty queue says nothing about events that were published after its length was read.
-    this.followers = await Promise.all(consumer.publishers.map((view) => LogFollower.resume(view, stored)));
+    this.followers = await Promise.all(consumer.publishers.map((view) => LogFollower.resume(view, this.record)));
     for (const follower of this.followers) await follower.takeBookmark();
 
     const instances = await consumer.readInstances();
@@ -139,7 +148,7 @@ export class Comparison {
     };
   }
 
-  private update(change: Partial<MissingEvents>): void {
+  private update(change: Partial<MissingEvents & Progress>): void {
     this.record = { ...this.record, ...change };
   }
 }

@@ -5,7 +5,7 @@
 // bookmark: the time, and how far the publisher had come by then.
 import type { Checkpoint, EventKey } from '@ordermill/eventing/internal';
 import type { HandledEvent } from './consumer-view.js';
-import type { Bookmark, Entry, MissingEvents, Trail } from './missing-events.js';
+import type { Bookmark, Entry, MissingEvents, Progress, Trail } from './missing-events.js';
 import type { PublisherView, Whereabouts } from './publisher-view.js';
 
 /** When a bookmark is removed, its events wait for the next one. So in a backlog, a proof can be late by a thirtieth of the backlog's duration. */
@@ -21,13 +21,13 @@ export class LogFollower {
   ) {}
 
   /** Continues where the last check ended. */
-  static async resume(view: PublisherView, { cursors, trails }: MissingEvents): Promise<LogFollower> {
+  static async resume(view: PublisherView, { cursors, trails }: MissingEvents & Progress): Promise<LogFollower> {
     const cursor = new Map(Object.entries(cursors)).get(view.service) ?? (await view.findFirstCursor());
     const trail = new Map(Object.entries(trails)).get(view.service) ?? { bookmarks: [], furthest: '0', retriesReadUntil: 0 };
     return new LogFollower(view, cursor, trail);
   }
 
-  saveIn({ cursors, trails, ...record }: MissingEvents): MissingEvents {
+  saveIn({ cursors, trails, ...record }: MissingEvents & Progress): MissingEvents & Progress {
     const { service } = this.view;
     return { ...record, cursors: { ...cursors, [service]: this.cursor }, trails: { ...trails, [service]: this.trail } };
   }

@@ -138,6 +138,6 @@ export class LossChecker {
 
 const withoutPublisher = (missing: MissingEvents, service: string): MissingEvents => {
   const { [service]: _cursor, ...cursors } = missing.cursors;
-  const { [service]: _trail, ...trails } = missing.trails;
+  const { [service]: _trail, ...trails } = missing.trails ?? {};
   return { ...missing, cursors, trails, entries: missing.entries.filter(({ publisher }) => publisher !== service) };
 };

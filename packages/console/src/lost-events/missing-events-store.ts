@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { type ServiceDatabase, withoutAccess } from '../service-database.js';
+import { takeOverRecord } from './legacy.js';
 import { type Entry, type MissingEvents, nothingMissing } from './missing-events.js';
 
 export interface Loaded {
@@ -30,7 +31,7 @@ export class MissingEventsStore {
   async load(): Promise<Loaded> {
     const { known } = this;
     const [row] = await this.database
-      .query<{ revision: string; account: StoredRecord | null; letters: Entry[] | null }>({
+      .query<{ revision: string; account: MissingEvents | null; letters: Entry[] | null }>({
         text: `select revision, case when revision is distinct from $2::uuid then account end as account, (
                  select account from eventing.consumer_accounts
                  where consumer = $1 || ' dead letters' and main.revision is distinct from $2::uuid) as letters
@@ -41,7 +42,8 @@ export class MissingEventsStore {
     const revision = row?.revision ?? null;
     // A record that was saved during the query is newer than the row.
     if (revision !== known.revision && this.known === known) {
-      this.known = { revision, account: parseRecord(row?.account ?? {}, row?.letters ?? []) };
+      const record = takeOverRecord(row?.account ?? nothingMissing);
+      this.known = { revision, account: { ...record, entries: [...(row?.letters ?? []), ...record.entries] } };
       this.storedLetters = row && JSON.stringify(row.letters ?? []);
     }
     return this.known;
@@ -92,13 +94,3 @@ export class MissingEventsStore {
 }
 
 const isLetter = ({ state }: Entry): boolean => state === 'dead letter';
-
-/** A console of 0.8.0 writes `samples` or `lists` whenever it checks, and lacks the newer fields. */
-type StoredRecord = Partial<MissingEvents> & { readonly samples?: unknown; readonly lists?: unknown };
-
-/** While a console of 0.8.0 was checking, instances of 0.8.0 may have run unnoticed, and sent retries that have no row. */
-const parseRecord = ({ samples, lists, entries = [], ...fields }: StoredRecord, letters: readonly Entry[]): MissingEvents => {
-  const record = { ...nothingMissing, ...fields, entries: [...letters, ...entries] };
-  const isFromEarlierConsole = samples !== undefined || lists !== undefined;
-  return isFromEarlierConsole ? { ...record, unrecordedUntil: 'now' } : record;
-};

@@ -1,15 +1,23 @@
-// The record of one consumer: how far the check has followed it, and the events up to there that its inbox lacks. A console of 0.8.0 can share
-// the stored record during an update, so the fields that it knows keep their meaning.
+// The record of one consumer: how far the check has followed it, and the events up to there that its inbox lacks.
 import type { Checkpoint, LogMark } from '@ordermill/eventing/internal';
+import type { EarlierEntry, EarlierRecord } from './legacy.js';
 
 /** All times are in milliseconds since 1970, by the clock of the consumer's database. */
-export interface MissingEvents {
+export interface MissingEvents extends Partial<Progress>, EarlierRecord {
   /** How far each publisher's log has been compared with the inbox. */
   readonly cursors: Readonly<Record<string, Checkpoint>>;
-  readonly trails: Readonly<Record<string, Trail>>;
   readonly entries: readonly Entry[];
   /** The time of the last check that changed the record. */
   readonly judgedAt: number;
+  /** The length of the dead-letter queue when the console last tried to read it, and how many of its letters it could not identify. */
+  readonly letters: { readonly length: number; readonly unread: number };
+  /** By publisher. See log-witnesses.ts. */
+  readonly witnesses: Readonly<Record<string, Witnesses>>;
+}
+
+/** What the checks have learned of the consumer. A record of 0.8.0 lacks these fields. */
+export interface Progress {
+  readonly trails: Readonly<Record<string, Trail>>;
   /** For these three, see `Situation`. `unrecordedUntil` is `now` while an instance does not record its retries, and `unknown` before the first check. */
   readonly passedAt: number;
   readonly disturbedAt: number;
@@ -18,13 +26,16 @@ export interface MissingEvents {
   readonly epoch: string;
   /** The inbox has been searched for the consumer's progress up to this time. */
   readonly handledUntil: number;
-  /** The length of the dead-letter queue when the console last tried to read it, and how many of its letters it could not identify. */
-  readonly letters: { readonly length: number; readonly unread: number };
-  /** By publisher. See log-witnesses.ts. */
-  readonly witnesses: Readonly<Record<string, Witnesses>>;
-  /** Only earlier consoles use this list, and they need it to exist. */
-  readonly unseen: readonly number[];
 }
+
+export const noProgress: Progress = {
+  trails: {},
+  passedAt: 0,
+  disturbedAt: 0,
+  unrecordedUntil: 'unknown',
+  epoch: '',
+  handledUntil: 0,
+};
 
 /** How far the consumer has come with the events of one publisher. See log-follower.ts. */
 export interface Trail {
@@ -43,7 +54,7 @@ export interface Bookmark {
 }
 
 /** An event is stored by its position, not by its id or subject, so a record has no personal data. */
-export interface Entry {
+export interface Entry extends EarlierEntry {
   readonly publisher: string;
   readonly position: string;
   /** The event's time. */
@@ -72,14 +83,8 @@ export interface Witnesses {
 
 export const nothingMissing: MissingEvents = {
   cursors: {},
-  trails: {},
   entries: [],
   judgedAt: 0,
-  passedAt: 0,
-  disturbedAt: 0,
-  unrecordedUntil: 'unknown',
-  epoch: '',
-  handledUntil: 0,
   unseen: [],
   letters: { length: 0, unread: 0 },
   witnesses: {},
