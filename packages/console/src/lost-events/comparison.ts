@@ -60,14 +60,17 @@ export class Comparison {
     return isIdle ? stored : { ...this.record, judgedAt: consumer.now() };
   }
 
-  private async noteInstances({ epoch, recordsRetries }: Instances): Promise<void> {
+  private async noteInstances({ epoch, recordsRetries, lastStart }: Instances): Promise<void> {
     const now = this.consumer.now();
-    if (epoch !== this.record.epoch) this.update({ epoch, disturbedAt: now });
+    const { unrecordedUntil, lastStartAt } = this.record;
+    // Nothing is known of an instance that came and went between two checks. It may have run an earlier release.
+    const hasMissedInstance = lastStart.at !== lastStartAt && !lastStart.isRunning;
+    if (hasMissedInstance || epoch !== this.record.epoch) this.update({ disturbedAt: now });
+    this.update({ epoch, lastStartAt: lastStart.at });
 
-    const { unrecordedUntil } = this.record;
     if (!recordsRetries) this.update({ unrecordedUntil: 'now' });
-    else if (unrecordedUntil === 'now') this.update({ unrecordedUntil: now });
     else if (unrecordedUntil === 'unknown') this.update({ unrecordedUntil: (await this.consumer.wasUpdated()) ? now : 0 });
+    else if (unrecordedUntil === 'now' || hasMissedInstance) this.update({ unrecordedUntil: now });
   }
 
   /** The consumer has passed the present if its queue is empty, and otherwise the time at which its newest handled event was appended. */

@@ -10,6 +10,7 @@ export interface Instances {
   /** Changes whenever messages may have returned to the queue. */
   readonly epoch: string;
   readonly recordsRetries: boolean;
+  readonly lastStart: Subscription['lastStart'];
 }
 
 export interface Queue {
@@ -43,15 +44,16 @@ export class ConsumerView {
 
   /** Undefined if no instance runs, or if one does not say which messages it holds. */
   async readInstances(): Promise<Instances | undefined> {
-    if (!this.broker) return { inFlight: new Set(), unlisted: 0, epoch: '', recordsRetries: true };
-    const { database, consumer, startedAt, canReadRetries } = this.subscription;
+    const { database, consumer, lastStart, canReadRetries } = this.subscription;
+    if (!this.broker)
+      return { inFlight: new Set(), unlisted: 0, epoch: '', recordsRetries: true, lastStart: { at: 0, isRunning: true } };
     const found = await readInFlight(database, consumer);
     if (!found) return undefined;
     return {
       inFlight: new Set(found.ids),
       unlisted: found.unlisted,
-      // The time of the last start reveals an instance that came and went between two checks.
-      epoch: `${startedAt} ${found.epoch}`,
+      epoch: found.epoch ?? '',
+      lastStart,
       recordsRetries: found.recordsRetries === true && canReadRetries,
     };
   }
@@ -73,7 +75,8 @@ export class ConsumerView {
 
   /**
    * For each source, the newest event among those that the consumer began to handle after a time. The next call can continue from `handledUntil`.
-   * Busy consumers may share the inbox, so the search goes back at most an hour, and is skipped during a pause.
+   * Busy consumers may share the inbox, so the search goes back at most an hour, and is skipped during a pause. `coalesce` keeps PostgreSQL
+   * on the index of the time, also without statistics.
    */
   async readNewestHandled(after: number): Promise<{ events: readonly HandledEvent[]; handledUntil: number }> {
     const { database, consumer } = this.subscription;
@@ -81,7 +84,7 @@ export class ConsumerView {
       text: `select distinct on (source) source, id, round(date_part('epoch', event_time) * 1000) as time,
                ceil(date_part('epoch', max(handled_at) over ()) * 1000) as until
              from (select source, id, event_time, handled_at from ${await database.handledMessages()}
-                   where service = $1 and handled_at > $2 and source = any($3) and event_time is not null
+                   where handled_at > $2 and coalesce(service = $1 and source = any($3), false) and event_time is not null
                      and not exists (select from eventing.pauses where consumer = $1 and until > now())
                    order by handled_at desc limit 5000) recent
              order by source, event_time desc, handled_at desc, length(id)`,
@@ -90,10 +93,11 @@ export class ConsumerView {
     return { events, handledUntil: events[0]?.until ?? after };
   }
 
-  /** Whether the consumer's database was in use before retries were recorded. The versions of a new database are applied together. */
+  /** Whether an earlier release used the consumer's database within the last week. The versions of a new database are applied together. */
   async wasUpdated(): Promise<boolean> {
     if (!this.broker) return false;
-    const text = 'select 1 from eventing.schema_versions where version <= 11 having count(distinct applied_at) > 1';
+    const text = `select 1 from eventing.schema_versions where version <= 11
+                  having count(distinct applied_at) > 1 and max(applied_at) > now() - interval '7 days'`;
     return (await this.subscription.database.query({ text })).length > 0;
   }
 }

@@ -24,6 +24,7 @@ export interface Progress {
   readonly unrecordedUntil: number | 'now' | 'unknown';
   /** The state of the instances at the last check. A change is a disturbance. */
   readonly epoch: string;
+  readonly lastStartAt: number;
   /** The inbox has been searched for the consumer's progress up to this time. */
   readonly handledUntil: number;
 }
@@ -34,6 +35,7 @@ export const noProgress: Progress = {
   disturbedAt: 0,
   unrecordedUntil: 'unknown',
   epoch: '',
+  lastStartAt: 0,
   handledUntil: 0,
 };
 

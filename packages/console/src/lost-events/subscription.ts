@@ -16,8 +16,8 @@ export interface Subscription {
   /** Every retry delay that the consumer has had, because the queue of an earlier delay can still hold messages. */
   readonly delays: readonly number[];
   readonly inboxMs: number;
-  /** When an instance last started, by the clock of its database. */
-  readonly startedAt: number;
+  /** When an instance last started, by the clock of its database, and whether an instance from that time still runs. */
+  readonly lastStart: { readonly at: number; readonly isRunning: boolean };
   /** The inbox may have forgotten the events up to this time. */
   readonly forgottenUntil: number;
   /** How far the clock of its database is ahead of this process. */
@@ -45,6 +45,7 @@ interface BindingRow extends RouteRow {
   readonly delays: readonly number[];
   readonly inboxMs: number;
   readonly startedAt: Date;
+  readonly isRunning: boolean;
   readonly forgotten: Date;
   readonly canReadRetries: boolean;
 }
@@ -60,6 +61,8 @@ export const readSubscription = async (
     text: `select pattern, transport, since, bindings.delays, inbox_ms as "inboxMs", started_at as "startedAt", now(),
              greatest(now() - least(inbox_ms, 1e12) * interval '1 ms',
                (select until from eventing.deleted_events where service = 'inbox:' || $1)) as forgotten,
+             exists (select from eventing.instances where instances.consumers ? $1 and seen_at > now() - interval '30 seconds'
+                       and instances.started_at > consumers.started_at - interval '10 seconds') as "isRunning",
              coalesce(has_table_privilege(to_regclass('eventing.retries'), 'select'), false) as "canReadRetries"
            from eventing.bindings join eventing.consumers using (consumer)
            where consumer = $1 and bindings.namespace = $2 and transport <> 'custom' and inbox_ms is not null`,
@@ -75,7 +78,7 @@ export const readSubscription = async (
     bindings: rows.map(({ pattern, transport, since }) => ({ pattern, transport, since: since.getTime() - offsetMs })),
     delays: [...new Set(rows.flatMap(({ delays }) => delays))],
     inboxMs: first.inboxMs,
-    startedAt: first.startedAt.getTime(),
+    lastStart: { at: first.startedAt.getTime(), isRunning: first.isRunning },
     forgottenUntil: first.forgotten.getTime(),
     clockOffsetMs: offsetMs,
     canReadRetries: first.canReadRetries,

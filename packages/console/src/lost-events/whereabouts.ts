@@ -19,14 +19,14 @@ export const keepUnhandled = async <Event extends Pick<EventKey, 'source' | 'id'
   return rows.flatMap(({ number }) => events[number - 1] ?? []);
 };
 
-/** Leaves out new events that have joined a queue in the database. Jobs have no index of event ids, so unlike `searchTables`, this skips older jobs. */
+/** Leaves out new events that have joined a queue in the database. Jobs have no index of event ids, so unlike `searchTables`, this skips older jobs and retries. */
 export const keepUnqueued = async (
   { database, consumer }: Subscription,
   events: readonly EventKey[],
 ): Promise<readonly EventKey[]> => {
   if (events.length === 0) return [];
   const rows = await database.query<{ id: string }>({
-    text: 'select event_id as id from eventing.jobs where consumer = $1 and key is null and due >= $2 and event_id in (select unnest($3::text[]))',
+    text: 'select event_id as id from eventing.jobs where consumer = $1 and key is null and due between $2 and now() and event_id in (select unnest($3::text[]))',
     values: [consumer, new Date(Math.min(...events.map(({ appendedAt }) => appendedAt))), events.map(({ id }) => id)],
   });
   const queued = new Set(rows.map(({ id }) => id));

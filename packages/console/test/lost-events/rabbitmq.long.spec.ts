@@ -1,6 +1,6 @@
 import type { AuditEntry, ConsumerReplay, LostEvent, SystemProblem } from '@ordermill/contracts/library';
 import { type ConsumerOptions, PermanentError, RetryAfter } from '@ordermill/eventing';
-import { readInFlight } from '@ordermill/eventing/internal';
+import { readEventKeys, readInFlight } from '@ordermill/eventing/internal';
 import { fromPg } from '@ordermill/eventing/pg';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
@@ -379,6 +379,7 @@ describe('The check for lost events on RabbitMQ', () => {
   for (const [sign, statement] of Object.entries({
     'an earlier migration': `update eventing.schema_versions set applied_at = applied_at - interval '1 day' where version < 11;
                              delete from eventing.consumer_accounts`,
+    'an instance that came and went unseen': `update eventing.consumers set started_at = now() + interval '1 minute'`,
     'the record of a console of 0.8.0': `update eventing.consumer_accounts
                                          set revision = gen_random_uuid(), account = (account::jsonb || '{"samples": []}')::json`,
   }))
@@ -393,6 +394,20 @@ describe('The check for lost events on RabbitMQ', () => {
       await system.lose('lost');
       expect(await system.findLost()).to.deep.equal(['lost']);
     });
+
+  it('keeps a loss that a console of 0.8.0 has reported before its retry was due', async () => {
+    await system.consume(withRetry, fail);
+    await system.publish(['a']);
+    await system.untilRow('retries');
+    await system.findLost();
+    const [event] = await readEventKeys(system.databases[0], 'crm', ['1']);
+    const entries = [{ publisher: 'crm', position: '1', time: event?.time, state: 'lost', checks: 0 }];
+    await system.pools.mail.query(
+      `update eventing.consumer_accounts set revision = gen_random_uuid(), account = (account::jsonb || $1)::json where consumer = 'mail.send'`,
+      [{ entries, samples: [] }],
+    );
+    expect(await system.findLost()).to.deep.equal(['a']);
+  });
 
   it('writes nothing while idle, and no dead letters or retries with new events', async () => {
     await system.consume(withRetry, (id) => {

@@ -183,7 +183,8 @@ export class SimulatedConsumer {
         return {
           inFlight: new Set(alive.flatMap(({ ids }) => ids)),
           unlisted: 0,
-          epoch: `${this.startedAt} ${alive.map(({ id, requeues }) => `${id} ${requeues}`).join()}`,
+          epoch: alive.map(({ id, requeues }) => `${id} ${requeues}`).join(),
+          lastStart: { at: this.startedAt, isRunning: alive.some(({ id }) => id === this.startedAt) },
           recordsRetries: alive.every(({ recordsRetries }) => recordsRetries),
         };
       },

@@ -34,7 +34,7 @@ interface Row {
   readonly maxDelayMs: number;
 }
 
-const milliseconds = { maxWait: 1_000, late: 5_000 };
+const milliseconds = { maxWait: 1_000, late: 3_000 };
 const maxUnwritten = 50_000;
 const maxRowsPerWrite = 1_000;
 
@@ -50,11 +50,12 @@ export class RetryRecorder implements CopyListener {
   private lastWrite = Promise.resolve();
   private nextWrite: Promise<void> | undefined;
   private isFailing = false;
+  private isDrained = false;
 
   constructor(private readonly options: RetryRecorderOptions) {}
 
   get isUpToDate(): boolean {
-    return this.lagMs < milliseconds.late;
+    return this.isDrained ? this.unwritten.size === 0 : this.lagMs < milliseconds.late;
   }
 
   /** Resolves when the row is written, or after a second. It does not wait at all while earlier rows are that late. */
@@ -68,14 +69,20 @@ export class RetryRecorder implements CopyListener {
     if (event) void this.record(event, undefined);
   }
 
-  /** Writes the waiting changes, and resolves after a second at the latest. One statement runs at a time, so concurrent calls share the next. */
-  async flush(): Promise<void> {
+  /** Writes the waiting changes, and resolves after `maxWaitMs` at the latest. One statement runs at a time, so concurrent calls share the next. */
+  async flush(maxWaitMs = milliseconds.maxWait): Promise<void> {
     if (this.unwritten.size === 0) return;
     if (!this.nextWrite) {
       this.nextWrite = this.lastWrite.then(() => this.writeAll());
       this.lastWrite = this.nextWrite;
     }
-    await withDeadline(this.nextWrite, milliseconds.maxWait, () => undefined);
+    await withDeadline(this.nextWrite, maxWaitMs, () => undefined);
+  }
+
+  /** Makes a last attempt before the instance stops. */
+  async drain(): Promise<void> {
+    await this.flush(milliseconds.late);
+    this.isDrained = true;
   }
 
   private get lagMs(): number {

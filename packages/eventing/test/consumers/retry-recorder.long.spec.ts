@@ -72,6 +72,15 @@ describe('The record of retries', () => {
     await untilRows(3);
   });
 
+  it('leaves word for the console if the instance stops before its rows are written', async () => {
+    const shop = await start([hourMs]);
+    await services.pool.query('alter table eventing.retries add constraint refusal check (false)');
+    await services.publish(shop, ['a1']);
+    await untilRetrying(1);
+    await shop.stop();
+    expect(await countOf(services, `instances where schedules @? '$.*.*.recordsRetries ? (@ == false)'`)).to.equal(1);
+  });
+
   it('reports once that rows cannot be written, and writes them when it can', async () => {
     const shop = await start([hourMs]);
     await services.pool.query('alter table eventing.retries add constraint refusal check (false)');

@@ -69,7 +69,8 @@ export const readPublishedKeys = async (
   if (endsEarly && BigInt(lastPosition) <= BigInt(position)) return { events: [], reached: start };
   const [page] = await database.query<{ edge: string }>({
     text: `select least($2::text::bigint, $3::text::bigint, (
-             select position from eventing.event_log where position > $1::text::bigint order by position offset ${pageSize - 1} limit 1)
+             select position from eventing.event_log where position > $1::text::bigint and position <= $3::text::bigint
+             order by position offset ${pageSize - 1} limit 1)
            )::text as edge`,
     values: [position, next.newest, lastPosition ?? next.newest],
   });

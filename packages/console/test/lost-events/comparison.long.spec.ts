@@ -1,4 +1,3 @@
-import { propertyRuns } from '@ordermill/testbed/unit';
 import { expect } from 'chai';
 import fc from 'fast-check';
 import { Comparison } from '../../src/lost-events/comparison.js';
@@ -164,12 +163,10 @@ const checkHistories = (steps: readonly fc.Arbitrary<Step>[], afterCheck: (run: 
     await run.wait(5 * minuteMs);
     expect(run.writes, 'the writes of an idle system').to.equal(writes);
   });
-  return fc.assert(property, { seed: 1, numRuns: propertyRuns(300) });
+  return fc.assert(property, { seed: 1, numRuns: 300 });
 };
 
-describe('The check for lost events, in simulated histories', function () {
-  this.timeout(5 * minuteMs);
-
+describe('The check for lost events, in simulated histories', () => {
   it('raises no false alarm, leaves no loss silent for five minutes, and ends with exactly the lost events', () =>
     checkHistories([...orderlySteps, ...harmlessFaults, ...losses], (run) => {
       const lost = new Set(run.system.lost.map(({ position }) => position));
