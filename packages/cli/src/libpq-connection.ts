@@ -65,14 +65,15 @@ const writeTlsFiles = async (ssl: ConnectionOptions, env: Environment, directory
   // If libpq finds a CA file, such as the one in the home directory, it checks the certificate even with `require`.
   if (!isChecked) return { ...identity, sslmode: 'require', sslrootcert: join(directory, 'none') };
   const sslmode = ssl.checkServerIdentity ? 'verify-ca' : 'verify-full';
-  if (!ssl.ca && env['PGSSLROOTCERT'] === 'system') return { ...identity, sslmode };
+  // libpq then trusts only the CA that this variable names.
+  if (!ssl.ca && env['PGSSLROOTCERT']) return { ...identity, sslmode };
   return { ...identity, sslmode, sslrootcert: await write('ca.pem', ssl.ca ?? (await readTrustedCertificates(env))) };
 };
 
 /** libpq trusts no CA by default. Like Node.js, this skips a file that it cannot read. */
-const readTrustedCertificates = async ({ NODE_EXTRA_CA_CERTS, PGSSLROOTCERT }: Environment): Promise<string> => {
-  const files = [NODE_EXTRA_CA_CERTS, PGSSLROOTCERT].flatMap((path) => (path ? [readFile(path, 'utf8').catch(() => '')] : []));
+const readTrustedCertificates = async ({ NODE_EXTRA_CA_CERTS }: Environment): Promise<string> => {
+  const extra = NODE_EXTRA_CA_CERTS ? await readFile(NODE_EXTRA_CA_CERTS, 'utf8').catch(() => '') : '';
   // Since Node.js 22.15, this includes the system's certificates if Node.js was told to use them.
   const { getCACertificates } = tls as { readonly getCACertificates?: () => readonly string[] };
-  return [...(getCACertificates?.() ?? tls.rootCertificates), ...(await Promise.all(files))].join('\n');
+  return [...(getCACertificates?.() ?? tls.rootCertificates), extra].join('\n');
 };

@@ -107,15 +107,20 @@ describe('ordermill backup with DATABASE_LAYOUT=shared', () => {
     await backUp({ DATABASE_URL });
     await rename(join(folder, 'shop.dump'), join(folder, 'old.dump'));
     await change(`delete from orders; create table newer (id serial); revoke all on orders from anon; grant select on orders to reports;
-                  alter table orders enable row level security`);
-    await backUp({ DATABASE_URL });
+                  alter table orders enable row level security, force row level security; create policy own on orders to shop using (true);
+                  create function tidy() returns void language plpgsql as 'begin\nDROP TABLE other;\nend'`);
+    await backUp({ DATABASE_URL: new URL('plan', hostUrl).href });
 
     const script = join(repository, 'docs/guides/operating/restore-in-place.sh');
     const env = { PATH: `${bin}:${process.env['PATH']}`, DATABASE_URL };
     await promisify(execFile)('sh', [script, 'old.dump', 'shop.dump'], { cwd: folder, env });
     const state = `select description, to_regclass('newer') is null, has_table_privilege('anon', 'orders', 'select'),
-                     has_table_privilege('reports', 'orders', 'select'), relrowsecurity from orders, pg_class where relname = 'orders'`;
+                     has_table_privilege('reports', 'orders', 'select'), relrowsecurity and relforcerowsecurity from orders, pg_class where relname = 'orders'`;
     expect(await change(state)).to.equal('kettle|t|f|t|t');
+
+    await change(`update eventing.shared_shop set schema = 'moved'`);
+    const refusal = await promisify(execFile)('sh', [script, 'old.dump', 'shop.dump'], { cwd: folder, env }).catch(String);
+    expect(refusal).to.include('not the backup of a shop in the schema moved');
   });
 
   describe('on a server with a self-signed certificate', () => {

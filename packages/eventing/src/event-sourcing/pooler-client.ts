@@ -8,6 +8,7 @@ import { readSearchPath, setSearchPathLocally } from './search-path.js';
 
 /** Statements such as CREATE INDEX CONCURRENTLY, or a procedure that commits, fail with these codes unless they are sent alone. */
 const mustRunAlone = /^(25001|2D000)$/;
+const setsSearchPath = /(?:^|;)\s*set\s+(?:session\s+)?(?:search_path|schema)\b|set_config\(\s*'search_path'[^)]*false\s*\)/i;
 
 interface PoolerConfig extends pg.ClientConfig {
   readonly localSettings?: Settings;
@@ -51,8 +52,8 @@ export class PoolerClient extends pg.Client {
       const settings: Settings =
         this.searchPath === undefined ? this.settings : [...this.settings, ['search_path', this.searchPath]];
       const query = new QueryWithSettings({ ...config }, settings, this.session, (error, result) => {
-        // A program that sets something outside a transaction relies on a session of its own, and may have chosen another path for it.
-        if (!error && query.hasSettings && 'command' in result && result.command === 'SET') this.searchPath = undefined;
+        // A program that sets the path outside a transaction relies on a session of its own, so its choice stays.
+        if (!error && query.hasSettings && setsSearchPath.test(config.text)) this.searchPath = undefined;
         if (!error) resolve(result);
         else if (query.hasSettings && mustRunAlone.test(codeOf(error))) resolve(super.query(config));
         else reject(error);

@@ -55,11 +55,16 @@ for (const mode of ['transaction', 'session'] as const)
       expect(await database.pool.query('do $$ begin commit; end $$')).to.include({ command: 'DO' });
     });
 
-    if (mode === 'session')
-      it('leaves a program the search_path that it has set for its session', async () => {
+    const ownPaths = [
+      'set search_path = tenant',
+      'select 1; set search_path = tenant',
+      `select set_config('search_path', 'tenant', false)`,
+    ];
+    for (const statement of mode === 'session' ? ownPaths : [])
+      it(`leaves a program the search_path of its session after "${statement}"`, async () => {
         const client = await database.pool.connect();
         try {
-          await client.query('set search_path = tenant');
+          await client.query(statement);
           expect((await client.query('show search_path')).rows).to.deep.equal([{ search_path: 'tenant' }]);
         } finally {
           client.release(true);

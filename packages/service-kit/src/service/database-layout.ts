@@ -118,7 +118,7 @@ const checkRecord = async (database: Queries, contents: Contents, prefix?: strin
 
 /** Behind a pooler, a first start of 0.8.0 could record one schema and create its tables in another. */
 const checkSchema = (recorded: string, { schema, hasService, usedSchemas, seesUsedSchema }: Contents): void => {
-  // Before the first migration, such tables can only be the remains of an earlier shop.
+  // Before the first migration, tables of migrations can only be the remains of an earlier shop.
   if (schema === recorded && (seesUsedSchema || !hasService)) return;
   if (usedSchemas.length === 1 && usedSchemas[0] === recorded)
     throw new OtherShop(

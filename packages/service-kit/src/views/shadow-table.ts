@@ -9,8 +9,8 @@ import { readTableParts, type TablePart } from './table-parts.js';
 const longestWaitMs = 100;
 
 /**
- * A check that marks our copies. Instances of 0.8.0 take it for a migration and begin again, which they must, because they would swap the copy
- * in without its privileges. We do the same with their copies, which other roles may be able to read.
+ * A check constraint that marks our copies. Release 0.8.0 takes it for a migration and starts over, so it never swaps in a copy that lacks its
+ * privileges. We discard a copy without the mark, because other roles may be able to read it.
  */
 const unfinished = 'ordermill_unfinished';
 
