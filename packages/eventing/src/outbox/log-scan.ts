@@ -1,5 +1,5 @@
 import type { Queryable } from '../core/database-client.js';
-import { arrayIn, type Parameter, statementOf } from '../postgres/sql.js';
+import { type Parameter, statementOf } from '../postgres/sql.js';
 import { parseSnapshot } from './log-cursor.js';
 import { currentOrigin, type LogMark } from './log-mark.js';
 import { eventColumns } from './outbox.js';
@@ -44,7 +44,7 @@ export const lateRows = (service: string, mark: LogMark, parameter: Parameter): 
   const later = `(${rows} where transaction_id >= ${parameter(`${xmax}`)}::text::xid8 and ${isNear(mark, parameter)}
                   order by transaction_id, position ${sorted})`;
   if (running.length === 0) return later;
-  return `${later} union all (${rows} where transaction_id = any (${arrayIn(parameter(`{${running.join()}}`), 'xid8')})
+  return `${later} union all (${rows} where transaction_id = any (${parameter(`{${running.join()}}`)}::text::xid8[])
                               order by transaction_id, position ${sorted})`;
 };
 

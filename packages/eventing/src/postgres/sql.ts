@@ -21,7 +21,7 @@ export const isoTextOf = (time: string): string => `to_char(${time} at time zone
 export const unflushed = `set_config('synchronous_commit', 'off', true)`;
 
 /** SQL: a parameter as an array that is parsed once. With a plain cast, PostgreSQL parses it again for each row that it filters. */
-export const arrayIn = (parameter: string, type: 'uuid' | 'text' | 'bigint' | 'xid8'): string =>
+export const arrayIn = (parameter: string, type: 'uuid' | 'text' | 'bigint'): string =>
   `array(select unnest(${parameter}::text::${type}[]))`;
 
 /** SQL: a row has no claim, or its claim has expired. */

@@ -4,8 +4,11 @@ import { repository } from '@ordermill/testbed';
 import { expect } from 'chai';
 
 const packages = join(repository, 'packages');
-/** `unnest` and functions in `from` read their argument once. Anywhere else, PostgreSQL may parse the text again for each row. */
-const castOutsideFrom = /^(?!.*(?:unnest|from eventing\.\S+)\().*::text::\w+\[\].*$/gm;
+/**
+ * `unnest` and functions in `from` read their argument once. Anywhere else, PostgreSQL may parse the text again for each row. The ids of open
+ * transactions are exempt: they are few, and the planner must see them, or it estimates a cost at which it compiles the relay's statement.
+ */
+const castOutsideFrom = /^(?!.*(?:unnest|from eventing\.\S+)\().*::text::(?!xid8)\w+\[\].*$/gm;
 
 describe('SQL statements', () => {
   it('parse an array parameter once, also in a plan for a table without statistics', async () => {
