@@ -6,7 +6,7 @@ import type { Entry, Trail } from '../../src/lost-events/missing-events.js';
 import type { PublisherView } from '../../src/lost-events/publisher-view.js';
 
 export const tickMs = 5_000;
-export const retryDelays = [10_000, 600_000];
+const retryDelays = [10_000, 600_000];
 const hiddenMs = 180_000;
 
 export interface SimulatedEvent extends EventKey {
