@@ -1,5 +1,6 @@
 import type { Queryable } from '../../core/database-client.js';
 import { textOfTime } from '../../outbox/log-mark.js';
+import type { Route } from './recipients.js';
 
 const milliseconds = { betweenPages: 2_000 };
 const maxCounted = 1_000;
@@ -21,13 +22,14 @@ export class BacklogShare {
   ) {}
 
   /** Call this with each count of the consumer's queue. Resolves with the number of events that the replay may send now. */
-  async observe(waiting: number): Promise<number> {
-    this.taken += Math.max(0, this.lastWaiting - waiting);
+  async observe({ waiting, isLocal }: Route): Promise<number> {
+    // Of a consumer with its own database, only the falls of its queue can be seen.
+    if (!isLocal) this.taken += Math.max(0, this.lastWaiting - waiting);
     this.lastWaiting = waiting;
     if (performance.now() - this.sinceMs < milliseconds.betweenPages) return 0;
 
     this.sinceMs = performance.now();
-    this.taken = Math.max(this.taken, await this.countHandled());
+    if (isLocal) this.taken = await this.countHandled();
     return Math.floor(this.taken / 2);
   }
 
@@ -40,8 +42,8 @@ export class BacklogShare {
   }
 
   /**
-   * A count does not fall while as many events arrive as leave, and that of a long queue in the database is capped. So this also counts the
-   * consumer's new inbox records, if they are in this database. The first call after a page only notes the time.
+   * Counts the consumer's new inbox records. The length of its queue would mislead, because it stays level in a steady backlog, and also falls
+   * when a paused consumer moves messages to its tables. The first call after a page only notes the time.
    */
   private async countHandled(): Promise<number> {
     const [row] = await this.database.query<{ count: number | string; now: string }>({

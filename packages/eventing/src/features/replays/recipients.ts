@@ -56,6 +56,8 @@ export interface Addressed {
 export interface Route {
   /** The messages that are waiting for a free slot, as far as this process can see. */
   readonly waiting: number;
+  /** Whether the consumer uses this database, so that its inbox shows its progress. */
+  readonly isLocal: boolean;
   /** Undefined when they are not known here. */
   readonly patterns: readonly string[] | undefined;
   /** Each promise resolves when its message is stored, or in process when it is handled. `again`: they may have been sent before. */
@@ -90,7 +92,10 @@ export const findRoute = async (
   const hasOnlyTables = bus === tables;
   if (tables && recipient?.queue && (hasOnlyTables || !recipient.queue.hasBroker)) {
     const send = sendToTables(tables, consumer, recipient.queue.ordered);
-    return { type: 'found', route: { waiting: await countStored(database, consumer), patterns: recipient.patterns, send } };
+    return {
+      type: 'found',
+      route: { waiting: await countStored(database, consumer), isLocal: true, patterns: recipient.patterns, send },
+    };
   }
 
   const queue = await bus.findQueue?.(consumer);
@@ -98,7 +103,10 @@ export const findRoute = async (
   const inTables = recipient ? await countStored(database, consumer) : 0;
   const onBus = Math.max(queue.waiting, unconfirmed - (queue.delayed ?? 0));
   const patterns = recipient?.patterns ?? queue.patterns;
-  return { type: 'found', route: { waiting: inTables + onBus, patterns, send: sendToBus(queue) } };
+  return {
+    type: 'found',
+    route: { waiting: inTables + onBus, isLocal: recipient !== undefined, patterns, send: sendToBus(queue) },
+  };
 };
 
 const sendToTables =

@@ -249,7 +249,7 @@ class RunningReplay {
     const route = await this.findRoute();
     const window = this.windowAt(route.waiting);
     if (route.waiting <= Math.min(window, this.previous?.window ?? window) / 2) return { route, window };
-    const share = await this.share.observe(route.waiting);
+    const share = await this.share.observe(route);
     if (share > 0) return { route, window, share };
     return new Obstacle(route.waiting, `Events are waiting in the queue of ${to}. Check that it runs and is not paused`);
   }
