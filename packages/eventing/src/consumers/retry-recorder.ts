@@ -90,7 +90,7 @@ export class RetryRecorder implements CopyListener {
     return oldest ? performance.now() - oldest.at : 0;
   }
 
-  /** An event of an unknown type cannot be decoded, but it is retried until a newer replica takes it. A message that is no event gets no row. */
+  /** An event of an unknown type cannot be decoded, but it is retried until a newer replica takes it. A message that is not an event gets no row. */
   private identify(message: Message): CloudEvent | undefined {
     try {
       return this.options.decode(message);

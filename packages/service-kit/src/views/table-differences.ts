@@ -3,7 +3,7 @@ import pg from 'pg';
 import type { TablePart } from './table-parts.js';
 
 /**
- * When the copy gets a property. Those of the `start` decide how rows are stored or analyzed. All others wait for the `swap`, so that nobody
+ * When the copy gets a property. Properties set at the `start` decide how rows are stored or analyzed. All others wait for the `swap`, so that nobody
  * can read the unfinished copy, and so that they are the newest.
  */
 export type Stage = 'start' | 'swap';
