@@ -1,6 +1,6 @@
 import { invalidField } from '@ordermill/kernel';
 import { expect } from 'chai';
-import { ManageOrder, PlaceOrder } from '../../../src/application/legacy/use-cases.js';
+import { CancelOrder, ManageOrder, PlaceOrder } from '../../../src/application/legacy/use-cases.js';
 import type { Notes, PaymentSummaries } from '../../../src/application/ports/history.js';
 import { clock, failure, InMemoryOrders } from '../../support/orders.js';
 
@@ -22,4 +22,33 @@ describe('A policy that is set after the constructor of a use case has run', () 
       expect(await failure(place.execute({ userId: 'ada', amount: '20.00' }))).to.equal(refusal);
       expect(await failure(manage.changeAddress({ orderId, requestedBy: 'root', ...address }))).to.equal(refusal);
     });
+});
+
+describe('keepsSafeguards', () => {
+  const ids = { next: () => 'o1' };
+  const approvers = { names: [] };
+  const rules = { placement: 'customer', fulfilment: 'timer' } as const;
+  const payments = {} as PaymentSummaries;
+  const bare = new InMemoryOrders();
+  const guarded = Object.assign(new InMemoryOrders(), { safeguards: { approvers, rules, payments } });
+
+  it('is true for a PlaceOrder that has approvers from its constructor or its repository', () => {
+    expect(PlaceOrder.keepsSafeguards(new PlaceOrder(bare, ids, clock, approvers))).to.equal(true);
+    expect(PlaceOrder.keepsSafeguards(new PlaceOrder(guarded, ids, clock))).to.equal(true);
+    expect(PlaceOrder.keepsSafeguards(new PlaceOrder(bare, ids, clock))).to.equal(false);
+  });
+
+  it('is true for a CancelOrder that has both the rules and the payments', () => {
+    expect(CancelOrder.keepsSafeguards(new CancelOrder(bare, clock, rules, payments))).to.equal(true);
+    expect(CancelOrder.keepsSafeguards(new CancelOrder(guarded, clock))).to.equal(true);
+    expect(CancelOrder.keepsSafeguards(new CancelOrder(bare, clock, rules))).to.equal(false);
+    expect(CancelOrder.keepsSafeguards(new CancelOrder(bare, clock, undefined, payments))).to.equal(false);
+  });
+
+  it("is true for a team's stub or proxy, and for a subclass that sets the dependency itself", () => {
+    expect(PlaceOrder.keepsSafeguards(Object.create(PlaceOrder.prototype) as PlaceOrder)).to.equal(true);
+    expect(PlaceOrder.keepsSafeguards(new Proxy(new PlaceOrder(guarded, ids, clock), {}))).to.equal(true);
+    expect(PlaceOrder.keepsSafeguards(new Proxy(new PlaceOrder(bare, ids, clock), {}))).to.equal(false);
+    expect(PlaceOrder.keepsSafeguards(Object.assign(new PlaceOrder(bare, ids, clock), { approvers }) as never)).to.equal(true);
+  });
 });
