@@ -1,4 +1,4 @@
-export { LiveUpdates } from './adapters/legacy/bindings.js';
+export { LiveUpdates } from './adapters/legacy/released-adapters.js';
 export { GuardedOrderPolicy } from './adapters/policy/guarded-order-policy.js';
 export { timersAfter } from './adapters/postgres/follow-up-timers.js';
 export { PostgresTimeline } from './adapters/postgres/timeline.js';

@@ -3,7 +3,7 @@ import { Database, defineInternalEvents, PostgresUnitOfWork, projectionOf } from
 import { Clock, IdGenerator, Warnings } from '@ordermill/kernel';
 import { defineService, ReplacedBindings, together } from '@ordermill/service-kit';
 import { orderRoutes } from './adapters/http/routes.js';
-import { ForwardedTimeline, LiveUpdates, WithSafeguards } from './adapters/legacy/bindings.js';
+import { ForwardedTimeline, LiveUpdates, WithSafeguards } from './adapters/legacy/released-adapters.js';
 import { checkSafeguards } from './adapters/legacy/safeguards.js';
 import { approvalCatalog, approvalSubscriptions } from './adapters/messaging/approvals.js';
 import { orderSubscriptions } from './adapters/messaging/subscriptions.js';

@@ -6,7 +6,7 @@ import type { Database } from '@ordermill/eventing/event-sourcing';
 import { openTestDatabase } from '@ordermill/eventing/testing';
 import { expect } from 'chai';
 import sinon from 'sinon';
-import { LiveUpdates } from '../../../../src/adapters/legacy/bindings.js';
+import { LiveUpdates } from '../../../../src/adapters/legacy/released-adapters.js';
 import { recordedStreamOf } from '../../../../src/adapters/postgres/recorded-streams.js';
 import { orderModule } from '../../../../src/order.module.js';
 
