@@ -23,11 +23,10 @@ import { type Execute, readSchemaVersion, schemaVersions } from './postgres/sche
 import { Transactions } from './postgres/transactions.js';
 import { defaultTimersTable, namedTimersTable } from './queue/timers.js';
 import type { Host } from './runtime/hosts.js';
-import { brokerUrlsOf, type EventingOptions, transportOf, withSubscribers } from './runtime/options.js';
+import { brokerUrlsOf, type EventingOptions, listSubscribers, transportOf, withSubscribers } from './runtime/options.js';
 import type { Reports } from './runtime/reports.js';
 import type { RuntimeOptions } from './runtime/runtime.js';
 import { PostgresBus } from './transports/postgres/bus.js';
-import type { QueueDefinition } from './transports/postgres/queues.js';
 import { RabbitMqEventBus, type RabbitMqOptions } from './transports/rabbitmq/bus.js';
 
 export type BusOptions = Pick<RabbitMqOptions, 'encode' | 'onUnrouted'> & { readonly onError: (error: unknown) => void };
@@ -93,7 +92,7 @@ export const assemble = <Tx>(setup: Setup<Tx>): { readonly bus: EventBus; readon
     precedence: setup.host?.precedence,
     presence: {
       transport,
-      subscribers: transport === 'postgres' ? queuesOf(options) : [],
+      subscribers: transport === 'postgres' ? listSubscribers(options.subscribers) : [],
       onLate: () => transactions.showLife(),
     },
     consumers: consumers.map((consumer) => ({ ...definitionOf(consumer, stores), defersTimeouts: setup.host !== undefined })),
@@ -122,9 +121,6 @@ const openRabbitMq = <Tx>({ options, namespace, busOptions }: Setup<Tx>): EventB
   const topology = withSubscribers({ namespace, services: {}, retryDelays: [] }, subscribers);
   return urls && new RabbitMqEventBus({ urls, tls, topology, name: service, ...busOptions });
 };
-
-const queuesOf = ({ subscribers = {} }: Pick<EventingOptions<unknown, undefined>, 'subscribers'>): readonly QueueDefinition[] =>
-  Object.entries(subscribers).map(([consumer, queue]) => ({ consumer, ...('patterns' in queue ? queue : { patterns: queue }) }));
 
 interface Stores<Tx> {
   readonly client: DatabaseClient<Tx>;

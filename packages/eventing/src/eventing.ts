@@ -180,7 +180,8 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
     timer: TimerToSchedule<Type, DataToPublish<SchemaOf<Events, Type>>>,
   ): Promise<void> {
     const repeats = (timer as Partial<NewRepeatingTimer> | undefined)?.cron !== undefined;
-    const [first, repeat] = repeats ? firstRunOf(timer as NewRepeatingTimer, this.now()) : [timer as NewTimer];
+    if (!repeats) return this.writer.schedule(tx, timer as NewTimer);
+    const { first, repeat } = firstRunOf(timer as NewRepeatingTimer, this.now());
     return this.writer.schedule(tx, first, repeat);
   }
 

@@ -122,7 +122,8 @@ export class Lifecycle<Tx> {
     const { options, consumers, reports } = this.setup;
     this.isStopping = false;
     this.listeners.length = 0;
-    if ('broker' in options && !options.broker && process.env['NODE_ENV'] === 'production')
+    const hasEmptyBroker = 'broker' in options && !options.broker;
+    if (hasEmptyBroker && process.env['NODE_ENV'] === 'production')
       reports.onError(
         new Error('broker is empty, so events reach only services in this process. Is its environment variable set?'),
       );

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { Client, Connection, QueryConfig, QueryResult } from 'pg';
-import { settingsForKeptPlans, type Statement } from '../core/database-client.js';
+import { runWithoutRows, settingsForKeptPlans, type Statement } from '../core/database-client.js';
 import { isObject } from '../core/realms.js';
 
 // PostgreSQL takes longer to plan the library's frequent statements than to run them, so a direct connection keeps their plans.
@@ -13,10 +13,10 @@ export const isDirectConnection = (client: object, backendPid: unknown): boolean
 
 export type Settings = typeof settingsForKeptPlans;
 
-/** SQL without rows. The settings end with the statement that they are sent with. */
+/** SQL: a statement that applies the settings until the end of the transaction, or of the statement that it is sent with. */
 export const setLocally = (settings: Settings): string => {
   const calls = settings.map(([name, value]) => `set_config('${name}', '${value.replaceAll("'", "''")}', true)`);
-  return `select where concat(${calls.join(', ')}) is null`;
+  return runWithoutRows(`concat(${calls.join(', ')})`);
 };
 
 // If a table was analyzed just after its queue had drained, sorting all due rows looks cheaper than reading the first ones in index order.

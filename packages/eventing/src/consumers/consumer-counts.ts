@@ -1,6 +1,7 @@
 import type { CloudEvent } from '../core/event.js';
 import { counterOf, type Labels, type Reading, recordDuration } from '../core/metrics.js';
 import type { Failed } from '../core/ports.js';
+import { isFailed } from '../engine/failures.js';
 import type { Work } from '../engine/tasks.js';
 import type { Sampler } from '../postgres/samples.js';
 
@@ -28,7 +29,7 @@ export class ConsumerCounts {
     const counters = { done: counter('done'), retry: counter('retry'), park: counter('park'), release: counter('release') };
     return (outcome, event) => {
       counters[outcome.type].value += 1;
-      if (!reportsFailures || !('failure' in outcome)) return;
+      if (!reportsFailures || !isFailed(outcome)) return;
       this.sampler.count(this.consumer, 'failed');
       if (outcome.type === 'park') this.sampler.count(this.consumer, 'deadLetters');
       this.onFailure(outcome, event, this.consumer);

@@ -11,11 +11,17 @@ interface WithCatalog
     Pick<ConsumerDefinition, 'defersTimeouts' | 'throttleAfter' | 'pauseWhenBusyMs'>,
     Pick<ProcessorOptions, 'catalog' | 'handle' | 'decode' | 'inbox'> {}
 
-/** The forms in which `Runtime` takes a consumer. */
+/**
+ * The forms in which `Runtime` takes a consumer. They are released without a field for their kind, so each is known by a field of
+ * its own.
+ */
 export type ConsumerInput = ConsumerDefinition | WithCatalog | WithScheduling;
 
+const isDefinition = (input: ConsumerInput): input is ConsumerDefinition => 'events' in input;
+const isWithCatalog = (input: ConsumerInput): input is WithCatalog => 'catalog' in input;
+
 export const definitionOf = (input: ConsumerInput): ConsumerDefinition => {
-  if ('events' in input) return input;
-  if ('catalog' in input) return { ...input, events: workOf(input) };
+  if (isDefinition(input)) return input;
+  if (isWithCatalog(input)) return { ...input, events: workOf(input) };
   return fromScheduling(input);
 };

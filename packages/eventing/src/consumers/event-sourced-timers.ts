@@ -1,6 +1,7 @@
 import { decodeEnvelope, identityOf } from '../core/codec.js';
 import type { CloudEvent } from '../core/event.js';
 import { type Failure, type Inbox, type Message, type Processor, release, type RetryPolicy } from '../core/ports.js';
+import { isFailed } from '../engine/failures.js';
 import { createProcessor } from '../engine/processor.js';
 import { retriedForever } from '../engine/retry-policy.js';
 import type { ServiceLog } from '../outbox/log.js';
@@ -50,6 +51,9 @@ interface ProcessedTimersOptions extends Omit<TimersOptions, 'inbox' | 'begin' |
   readonly maxSlow: number;
 }
 
+const hasOwnProcessor = (options: TimersOptions | ProcessedTimersOptions): options is ProcessedTimersOptions =>
+  'process' in options;
+
 const capacities = { slow: 50, fast: 500 };
 
 /**
@@ -63,13 +67,15 @@ export class Timers extends QueueReader {
   constructor(options: TimersOptions | ProcessedTimersOptions) {
     const slowReaders = new Map<string, QueueReader>();
     super(
-      'process' in options
+      hasOwnProcessor(options)
         ? oneByOne(readerOptionsOf(options, options.process), options.maxSlow)
         : inBatches(options, slowReaders),
     );
     this.slowReaders = slowReaders;
     this.readStatus = () => readTimersStatus(options.log, options.policy);
-    options.log.onCommit(({ nextTimer, consumer }) => void (consumer === undefined && this.expectSet(nextTimer)));
+    options.log.onCommit(({ nextTimer, consumer }) => {
+      if (consumer === undefined) this.expectSet(nextTimer);
+    });
   }
 
   /** Claims no more timers, and finishes those that are being handled. */
@@ -101,8 +107,9 @@ const readerOptionsOf = (options: TimersOptions | ProcessedTimersOptions, proces
       (await process(messages, signal)).map((outcome) => retriedForever(policy, outcome, finalReasons)),
     capacity: () => (isPaused?.() ? 0 : capacities.fast),
     offsetMs,
-    onSettled: ({ key, rounds }, outcome) =>
-      void ('failure' in outcome && onFailure?.(outcome.failure, { key, failedDeliveries: rounds })),
+    onSettled: ({ key, rounds }, outcome) => {
+      if (isFailed(outcome)) onFailure?.(outcome.failure, { key, failedDeliveries: rounds });
+    },
     onError,
   };
 };

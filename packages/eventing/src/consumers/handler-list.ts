@@ -14,7 +14,7 @@ import type { TransactionInbox } from '../postgres/inbox.js';
 import { decodeWith } from './decode.js';
 import { defaults } from './options.js';
 import type { TimerRunner } from './timer-runner.js';
-import { findPendingHandlers, handleWithoutTransaction, recordThroughOutage } from './without-transaction.js';
+import { findPendingHandlers, handleWithoutTransaction, recordThroughOutage, wholeEvent } from './without-transaction.js';
 
 /** What the consumers of a service share. */
 export interface HandlerService<Tx> extends CallService<Tx> {
@@ -79,11 +79,12 @@ export class HandlerList<Tx> {
 
   /** Handles the messages of the queue. */
   events(inbox: TransactionInbox<Tx>): Work {
-    const isDetached = this.options.transaction === false;
     const run = (attempt: Attempt): Promise<undefined> =>
-      isDetached
-        ? this.handleDetached(inbox, attempt)
-        : inbox.once(attempt, (fresh, transaction) => transaction.call((tx) => this.invoker.call(attempt, fresh, { tx })));
+      this.options.transaction === false
+        ? this.runPendingHandlers(inbox, attempt)
+        : inbox.once(attempt, (fresh, transaction) =>
+            transaction.call((tx) => this.invoker.callWithTransaction(attempt, fresh, tx)),
+          );
     return { decode: (message) => this.decode(message), run: inSpans(run) };
   }
 
@@ -92,9 +93,11 @@ export class HandlerList<Tx> {
     const run: Work['run'] = (attempt) =>
       this.options.transaction === false
         ? runner.withoutTransaction(attempt, (guard, onTransaction) =>
-            this.handleDetached(inbox, attempt, { guard, onTransaction }),
+            this.runPendingHandlers(inbox, attempt, { guard, onTransaction }),
           )
-        : runner.withTransaction(inbox, attempt, (events, tx, guard) => this.invoker.call(attempt, events, { tx, guard }));
+        : runner.withTransaction(inbox, attempt, (events, tx, guard) =>
+            this.invoker.callWithTransaction(attempt, events, tx, guard),
+          );
     return { ...timersWork, run: inSpans(run) };
   }
 
@@ -113,31 +116,32 @@ export class HandlerList<Tx> {
 
   private decode(message: Message): CloudEvent {
     const { decode, exchange } = this.options;
-    const { namespace, onError } = this.shared;
+    const { namespace } = this.shared;
     // A timer or a run of a schedule only arrives here when its dead letter was redriven.
     if (message.envelope?.kind === 'timer') return timersWork.decode(message);
     if (message.envelope?.kind === 'schedule')
       throw new UnreadableMessage('invalid', 'this run belongs to a schedule that does not exist');
     const event = decode ? decodeWith(decode, message, exchange ?? `${namespace}.events`) : decodeEnvelope({}, message.body);
-    const { type, id, source } = event;
+    const { type, source } = event;
     const owner = exchange === undefined || exchange === `${namespace}.events` ? reservedFor(type, namespace) : undefined;
     if (owner && source !== `/${owner}`)
       throw new UnreadableMessage('invalid', `source: only /${owner} may publish ${type}, not ${source}`);
     if ((decode ?? exchange) && message.envelope) this.invoker.routingKeys.set(event, message.envelope.routingKey);
-    const rounded = decode || message.failedDeliveries > 0 || this.reported.has(message) ? [] : roundedNumbersIn(message.body);
-    if (rounded.length === 0) return event;
-    // A message that waits for a slot may be decoded again, and should be reported only once.
-    this.reported.add(message);
-    onError(
-      new Error(
-        `${type} ${id} is handled with rounded numbers: JavaScript cannot hold ${rounded.join(', ')}. Send them as text.`,
-      ),
-      { part: 'consumer', consumer: this.name, ...contextOf(event) },
-    );
+    if (!decode && message.failedDeliveries === 0) this.reportRoundedNumbers(message, event);
     return event;
   }
 
-  private async handleDetached(
+  /** A message that waits for a slot may be decoded again, so `reported` keeps it from being reported twice. */
+  private reportRoundedNumbers(message: Message, event: CloudEvent): void {
+    const rounded = this.reported.has(message) ? [] : roundedNumbersIn(message.body);
+    if (rounded.length === 0) return;
+    this.reported.add(message);
+    const text = `${event.type} ${event.id} is handled with rounded numbers: JavaScript cannot hold ${rounded.join(', ')}. Send them as text.`;
+    this.shared.onError(new Error(text), { part: 'consumer', consumer: this.name, ...contextOf(event) });
+  }
+
+  /** For `transaction: false`: runs each matching handler that has not handled the event yet, one after another. */
+  private async runPendingHandlers(
     inbox: TransactionInbox<Tx>,
     attempt: Attempt,
     timer?: { readonly guard: KeyGuard<Tx>; readonly onTransaction: (tx: Tx) => void },
@@ -146,24 +150,23 @@ export class HandlerList<Tx> {
     for (const event of attempt.events) {
       const handlers = this.invoker.matching(event);
       const patterns = handlers.map(({ pattern }) => pattern);
-      // Read the records again before each handler, because another instance may have continued with the event.
-      for (
-        let pending = await findPendingHandlers(inbox, event, patterns);
-        pending;
-        pending = await findPendingHandlers(inbox, event, patterns)
-      ) {
+      for (;;) {
+        // The records are read again before each handler, because another instance may have continued with the event.
+        const pending = await findPendingHandlers(inbox, event, patterns);
+        if (!pending) break;
         const [handler] = pending;
         const checked = await this.invoker.prepare(event, handlers);
-        if (!handler) await recordThroughOutage(inbox, attempt, event, ['']);
-        else {
-          const prepared = [{ event: checked.event, handlers: handlers.slice(handler.index, handler.index + 1) }];
-          await handleWithoutTransaction(
-            { inbox, attempt, event, handler, onError, onTransaction: timer?.onTransaction },
-            (transaction, afterwards) =>
-              this.invoker.call(attempt, [event], { transaction, prepared, afterwards, guard: timer?.guard }),
-          );
+        if (!handler) {
+          await recordThroughOutage(inbox, attempt, event, [wholeEvent]);
+          break;
         }
-        if (handler?.isLast !== false) break;
+        const prepared = { event: checked.event, handlers: handlers.slice(handler.index, handler.index + 1) };
+        await handleWithoutTransaction(
+          { inbox, attempt, event, handler, onError, onTransaction: timer?.onTransaction },
+          (transaction, onHandlerEnd) =>
+            this.invoker.callWithoutTransaction(attempt, event, prepared, { transaction, onHandlerEnd, guard: timer?.guard }),
+        );
+        if (handler.isLast) break;
       }
     }
     return undefined;

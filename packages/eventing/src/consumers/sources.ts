@@ -1,5 +1,6 @@
 import type { Inbox, Message, Processor, RetryPolicy } from '../core/ports.js';
 import type { ConsumerOptions, RateLimit } from '../engine/consumer-types.js';
+import { isFailed } from '../engine/failures.js';
 import type { PrefetchOptions } from '../engine/prefetch.js';
 import type { Work } from '../engine/tasks.js';
 import type { Watchdog } from '../engine/watchdog.js';
@@ -132,7 +133,7 @@ export const sourcesOf = (
       process: processorOf({ ...timers, finalReasons: ['crashed', 'rejected'] }),
       wakesOn: 'timers',
       onSettled: ({ key, rounds, message }, outcome) => {
-        if (!('failure' in outcome)) return;
+        if (!isFailed(outcome)) return;
         // Only a timer that could be read has an event in its failure.
         const event = outcome.failure.event && timers.decode(message as Message);
         onTimerFailure?.(outcome.failure, { key, failedDeliveries: rounds, ...(event && { event }) });

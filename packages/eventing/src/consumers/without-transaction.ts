@@ -15,12 +15,18 @@ export interface PendingHandler {
   readonly isLast: boolean;
 }
 
+/** The suffix of the record which says that all handlers have finished the event. */
+export const wholeEvent = '';
+
 /** Records by position are looked up for this many extra positions, in case an earlier deploy had more handlers. */
 const removedHandlers = 6;
 
 /**
- * Each handler commits separately, so each has its own inbox record. The record is named after the handler's pattern and its rank among handlers
- * with the same pattern, so that a deploy can add, remove or reorder other handlers. Records that 0.1.0 wrote by pattern and position count too.
+ * Finds the handlers that have not handled an event yet. Resolves with undefined if the whole event is recorded as handled.
+ *
+ * Each handler commits separately, so each has its own inbox record. Its suffix names the handler's pattern and its rank among
+ * the handlers with that pattern, as in ` order.* rank 0`, so that a deploy can add, remove or reorder other handlers. Release
+ * 0.1.0 used the position among all handlers, as in ` order.* 2`, and those records count too.
  */
 export const findPendingHandlers = async <Tx>(
   inbox: TransactionInbox<Tx>,
@@ -33,15 +39,15 @@ export const findPendingHandlers = async <Tx>(
     const rank = patterns.slice(0, index).filter((earlier) => earlier === pattern).length;
     return { index, rank, own: ` ${pattern} rank ${rank}`, positions: positionsOf(pattern) };
   });
-  const wanted = ['', ...handlers.flatMap(({ own, rank, positions }) => (rank === 0 ? [own, ...positions] : own))];
+  const wanted = [wholeEvent, ...handlers.flatMap(({ own, rank, positions }) => (rank === 0 ? [own, ...positions] : own))];
   const found = await inbox.perHandler.findRecords({ event, suffixes: wanted });
-  if (found.includes('')) return undefined;
+  if (found.includes(wholeEvent)) return undefined;
   const open = handlers.filter(
     ({ own, rank, positions }) => !found.includes(own) && positions.filter((suffix) => found.includes(suffix)).length <= rank,
   );
-  return open.map(({ index, own }, place) => {
-    const isLast = place === open.length - 1;
-    return { index, isLast, suffixes: isLast ? [own, ''] : [own] };
+  return open.map(({ index, own }, position) => {
+    const isLast = position === open.length - 1;
+    return { index, isLast, suffixes: isLast ? [own, wholeEvent] : [own] };
   });
 };
 
@@ -61,7 +67,7 @@ interface Call<Tx> {
  */
 export const handleWithoutTransaction = async <Tx>(
   { inbox, attempt, event, handler, onError, onTransaction }: Call<Tx>,
-  call: (transaction: Transaction<Tx>, afterwards: (hasThrown: boolean) => Promise<unknown> | undefined) => Promise<unknown>,
+  call: (transaction: Transaction<Tx>, onHandlerEnd: (hasThrown: boolean) => Promise<unknown> | undefined) => Promise<unknown>,
 ): Promise<void> => {
   const state: { committing?: Promise<unknown>; hasReturned?: true; isCommitted?: true } = {};
   const commit = async <Result>(work: (tx: Tx) => Result | PromiseLike<Result>): Promise<Result | undefined> => {
@@ -83,7 +89,8 @@ export const handleWithoutTransaction = async <Tx>(
       if (!state.committing) onError(error);
       return Promise.reject(error);
     }
-    const committing = (state.committing = commit(work));
+    const committing = commit(work);
+    state.committing = committing;
     committing.catch(() => undefined); // awaited after the handler
     return committing;
   };
@@ -104,11 +111,12 @@ export const handleWithoutTransaction = async <Tx>(
   }
   if (state.committing) return;
   // Without an effect in the database, the record of the event is enough.
-  await recordThroughOutage(inbox, attempt, event, handler.isLast ? [''] : handler.suffixes).catch((error: unknown) => {
+  await recordThroughOutage(inbox, attempt, event, handler.isLast ? [wholeEvent] : handler.suffixes).catch((error: unknown) => {
     throw attempt.reason ?? (error instanceof BookkeepingFailed ? error : new BookkeepingFailed(error));
   });
 };
 
+/** Whether the database or the library has failed, so that the handler is not to blame. */
 const isExcusable = (error: unknown): boolean => isOutage(error) || error instanceof BookkeepingFailed;
 
 export const recordThroughOutage = <Tx>(
@@ -124,19 +132,23 @@ const maxRefusals = 4;
 /** Repeats a step during an outage, until the attempt is abandoned or its delivery takes too long. The handler's timeout is paused meanwhile. */
 export const throughOutage = async <Result>(attempt: Attempt, step: () => Promise<Result>): Promise<Result> => {
   let refusals = 0;
+  let outage: Outage | undefined;
   attempt.pause();
   try {
-    for (let outage: Outage | undefined; ; attempt.check()) {
+    for (;;) {
       try {
         return await step();
       } catch (error) {
-        if (attempt.reason ?? (attempt.isLate || !isExcusable(error))) throw error;
+        if (attempt.reason !== undefined || attempt.isLate || !isExcusable(error)) throw error;
         if (isLocked(error) || error instanceof BookkeepingFailed) refusals += 1;
         if (refusals >= maxRefusals) throw error;
         outage ??= new Outage(attempt.options.watchdog);
-        if (isOutage(error) && !(await outage.explains(error))) throw new Error(String(error), { cause: error });
+        if (isOutage(error)) await outage.recordFailure(error);
+        // A plain Error counts as a failed attempt of the handler.
+        if (isOutage(error) && outage.isCausedBySlowHandler) throw new Error(String(error), { cause: error });
         attempt.options.watchdog?.failed(error);
         await outage.pause(attempt.signal);
+        attempt.check();
       }
     }
   } finally {

@@ -132,6 +132,12 @@ export const writeIn = async <Row extends object, Tx>(
  */
 export const readCommitted: Statement = { text: 'set transaction isolation level read committed' };
 
+/**
+ * SQL: a statement that evaluates an expression for its effect, and returns no row. The expression must not be null. It stands in
+ * the WHERE clause, because only a statement without rows can share its round trip with the next one.
+ */
+export const runWithoutRows = (expression: string): string => `select 1 as never where (${expression}) is null`;
+
 /** Planner settings for statements that keep their plan. A plan that is made while a table is empty must still use the indexes under a backlog. */
 export const settingsForKeptPlans: readonly (readonly [name: string, value: string])[] = [
   ['plan_cache_mode', 'force_generic_plan'],

@@ -26,5 +26,5 @@ export const contextOf = (event: CloudEvent): Pick<ErrorContext, 'extensions'> &
   return { event: { id, type, source, subject }, ...(Object.keys(extensions).length > 0 && { extensions }) };
 };
 
-/** Removes the class name from the start of a stored error's text. */
+/** Tables and headers store an error as one text, such as `TypeError: x is undefined`. This returns the message alone. */
 export const withoutErrorName = (text: string): string => text.replace(/^\w*(?:error|exception|timeout|message): /i, '');

@@ -104,7 +104,7 @@ export const checkEvent = async (
     throw new InvalidValue(
       `type: "${owner}." is reserved for the service ${owner} of Ordermill; choose another type. To test an added service with this event, use given() of startTestShop. If your service is not part of a shop, set the option namespace to a name of your own`,
     );
-  const json = storableJsonOf(data);
+  const json = storableJsonOf('data', data);
   // Validate the data as the handler will receive it, when a Date has become a string.
   const schema = schemaOf(type);
   if (schema)
@@ -115,54 +115,48 @@ export const checkEvent = async (
 };
 
 /** Copies an object through JSON. Throws InvalidValue unless it would be valid as the data of an event. */
-export const jsonObjectOf = (field: string, value: object): object => {
-  try {
-    return JSON.parse(storableJsonOf(value)) as object;
-  } catch (error) {
-    throw error instanceof InvalidValue ? new InvalidValue(error.message.replace(/^data/, field)) : error;
-  }
-};
+export const jsonObjectOf = (field: string, value: object): object => JSON.parse(storableJsonOf(field, value)) as object;
 
-const storableJsonOf = (data: object): string => {
-  const json = jsonOf(data);
-  if (Buffer.byteLength(json) > maxBytes) throw tooLarge();
+const storableJsonOf = (field: string, data: object): string => {
+  const json = jsonOf(field, data);
+  if (Buffer.byteLength(json) > maxBytes) throw tooLarge(field);
   if (unstorable.test(json))
-    throw new InvalidValue('data: has characters that PostgreSQL cannot store: NUL or half of a surrogate pair');
+    throw new InvalidValue(`${field}: has characters that PostgreSQL cannot store: NUL or half of a surrogate pair`);
   return json;
 };
 
 const isObject = (value: unknown): boolean => typeof value === 'object' && value !== null && !Array.isArray(value);
 
-const jsonOf = (data: object): string => {
+const jsonOf = (field: string, data: object): string => {
   try {
-    const json: unknown = JSON.stringify(data, withinLimits());
+    const json: unknown = JSON.stringify(data, withinLimits(field));
     if (typeof json === 'string' && json.startsWith('{')) return json;
   } catch (error) {
     if (error instanceof InvalidValue) throw error;
     const advice = String(error).includes('circular')
       ? '\nPass the fields that subscribers need, or give the entity a toJSON method.'
       : '';
-    throw new InvalidValue(`data: cannot be written as JSON: ${String(error)}${advice}`);
+    throw new InvalidValue(`${field}: cannot be written as JSON: ${String(error)}${advice}`);
   }
-  throw new InvalidValue('data: must be a JSON object');
+  throw new InvalidValue(`${field}: must be a JSON object`);
 };
 
-const tooLarge = (): InvalidValue => new InvalidValue('data: must have at most 1 MiB as JSON');
+const tooLarge = (field: string): InvalidValue => new InvalidValue(`${field}: must have at most 1 MiB as JSON`);
 
 /** A replacer that stops at the limits. JSON repeats an object for each reference to it, so a few objects can fill all memory. */
-const withinLimits = () => {
+const withinLimits = (field: string) => {
   const parents: unknown[] = [];
-  let leastBytes = 0;
+  let minBytes = 0;
   return function (this: unknown, key: string, value: unknown): unknown {
     if (typeof value === 'bigint') throw new TypeError(`"${key}" is a BigInt; pass it as text`);
-    if (Array.isArray(this)) leastBytes += 2;
-    else if (value !== undefined && typeof value !== 'function' && typeof value !== 'symbol') leastBytes += key.length + 2;
-    if (typeof value === 'string') leastBytes += value.length;
-    if (leastBytes > maxBytes) throw tooLarge();
+    if (Array.isArray(this)) minBytes += 2;
+    else if (value !== undefined && typeof value !== 'function' && typeof value !== 'symbol') minBytes += key.length + 2;
+    if (typeof value === 'string') minBytes += value.length;
+    if (minBytes > maxBytes) throw tooLarge(field);
     if (typeof value !== 'object' || value === null) return value;
     while (parents.length > 0 && parents.at(-1) !== this) parents.pop();
     // The envelope is one more level.
-    if (parents.push(value) >= maxNesting) throw new InvalidValue('data: is nested too deeply');
+    if (parents.push(value) >= maxNesting) throw new InvalidValue(`${field}: is nested too deeply`);
     return value;
   };
 };

@@ -68,17 +68,18 @@ export class AttemptRunner {
     const began = performance.now();
     const attempt = this.begin(delivery, permit);
     try {
-      for (const one of tasks) refresh(one);
+      for (const one of tasks) restoreData(one);
       const remaining = await first.task.work.run(attempt);
       this.end(attempt, began);
       return remaining?.length ? { type: 'partly-handled', remaining } : { type: 'handled' };
     } catch (error) {
       this.end(attempt, began, error);
-      return this.classify(error, attempt, first, () => this.outageOf(delivery, began));
+      return this.assessFailure(error, attempt, delivery, began);
     }
   }
 
-  outageOf(delivery: Delivery, since?: number): Outage {
+  /** Begins to track an outage for the delivery, unless one is tracked already. */
+  trackOutage(delivery: Delivery, since?: number): Outage {
     delivery.outage ??= new Outage(this.options.watchdog, since);
     return delivery.outage;
   }
@@ -90,12 +91,12 @@ export class AttemptRunner {
   async waitForDatabase(outage: Outage, error: unknown, task: Task): Promise<boolean> {
     if (this.inFlight.isOver(task)) return true;
     this.options.watchdog?.failed(error);
-    if (await outage.isOfThisStep()) return false;
+    if (await outage.affectsOnlyThisStep()) return false;
     await outage.pause(task.deadline.signal);
     return true;
   }
 
-  /** Resolves with undefined when the messages are to be returned. */
+  /** Waits for the rate limit. Resolves with undefined if the messages must be requeued instead. */
   waitForPermit(
     limiter: RateLimiter<readonly DecodedTask[]>,
     tasks: readonly DecodedTask[],
@@ -132,8 +133,8 @@ export class AttemptRunner {
   }
 
   /**
-   * Returns the messages to their queue that have waited for a transaction or the rate limit since before `time`. The first of each wait stays,
-   * because the consumer would otherwise lose its place in the line. Returns whether one has stayed.
+   * Requeues the messages that have waited for a transaction or for the rate limit since before `time`. The first message in each
+   * of these two lines keeps waiting, because the consumer would otherwise lose its turn. Returns whether a message still waits.
    */
   recallUnstarted(time: number): boolean {
     const { limiter } = this.options;
@@ -162,16 +163,20 @@ export class AttemptRunner {
     return running.length;
   }
 
-  /** Finds the cause of an attempt's error. Only the last three results count as a failed attempt. */
-  private async classify(error: unknown, attempt: Attempt, first: DecodedTask, outage: () => Outage): Promise<AttemptResult> {
+  /**
+   * Finds the cause of an attempt's error, and records it if it may be an outage. Only the last three results use up an attempt.
+   */
+  private async assessFailure(error: unknown, attempt: Attempt, delivery: Delivery, began: number): Promise<AttemptResult> {
     if (attempt.isCommitted) return { type: 'handled' };
     if (attempt.heldBack) return { type: 'held-back', handlerCalls: attempt.heldBack };
     const isPermanent = permanentReason(error) !== undefined;
     const retryAfter = this.options.pause && !isPermanent ? retryAfterIn(error) : undefined;
     if (retryAfter) return { type: 'retry-after', retryAfter };
     if (isLocked(error)) return { type: 'locked', error };
-    if (await this.isOutage(error, attempt, outage())) return { type: 'outage', error };
-    if (error instanceof BookkeepingFailed && isInGracePeriod(this.options.policy, failuresOf(first)))
+    const outage = this.trackOutage(delivery, began);
+    if (isOutage(error) && !isLostBatch(error, attempt)) await outage.recordFailure(error);
+    if (await this.isOutage(error, attempt, outage)) return { type: 'outage', error };
+    if (error instanceof BookkeepingFailed && isInGracePeriod(this.options.policy, failuresOf(delivery.first)))
       return { type: 'unrecorded', error };
     if (isPermanent) return { type: 'failed-permanently', error };
     if (error instanceof HandlerTimeout) return { type: 'timed-out', error };
@@ -217,9 +222,8 @@ export class AttemptRunner {
 
   /** Whether an attempt failed because the database was unavailable, and not through its own fault. */
   private async isOutage(error: unknown, attempt: Attempt, outage: Outage): Promise<boolean> {
-    // One event of a batch may be what ends the connection.
-    if (error instanceof ConnectionLost && attempt.events.length > 1) return (await this.options.watchdog?.canWork()) !== true;
-    if (isOutage(error)) return outage.explains(error);
+    if (isLostBatch(error, attempt)) return (await this.options.watchdog?.canWork()) !== true;
+    if (isOutage(error)) return !outage.isCausedBySlowHandler;
     if (attempt.hasFailedByItself || attempt.events.length > 1 || permanentReason(error)) return false;
     return (await this.options.watchdog?.canWork()) === false;
   }
@@ -231,10 +235,13 @@ export class AttemptRunner {
   }
 }
 
+/** One event of a batch may be what ends the connection, so the batch is split unless the database is really down. */
+const isLostBatch = (error: unknown, { events }: Attempt): boolean => error instanceof ConnectionLost && events.length > 1;
+
 const mustYieldToSuspects = ({ isSuspect }: DecodedTask): boolean => !isSuspect && heldBackMs() !== undefined;
 
 /** A handler may have changed the data of its event. The rollback does not undo that, so every further attempt reads the message again. */
-const refresh = (one: DecodedTask): void => {
+const restoreData = (one: DecodedTask): void => {
   if (one.wasAttempted) Object.assign(one.event, { data: one.task.work.decode(one.task.message).data });
   one.wasAttempted = true;
 };

@@ -30,31 +30,36 @@ export class Crashes {
   }
 
   countAlone(eventId: string, body: Uint8Array): Promise<number> {
-    return this.counts.countTry(crashKeysOf(eventId, body)[1]);
+    return this.counts.countTry(aloneKeyOf(eventId, body));
   }
 
   /** Ends a suspect's isolation. Also raises its count, so that other suspects run first after the next crash. Never rejects. */
   async endAlone(eventId: string, body: Uint8Array): Promise<void> {
-    await Promise.allSettled([this.counts.forgetTries(crashKeysOf(eventId, body)[1]), this.count(eventId, body)]);
+    await Promise.allSettled([this.counts.forgetTries(aloneKeyOf(eventId, body)), this.count(eventId, body)]);
   }
 
-  /** Never rejects. */
+  /** Deletes the counts of a message that the process has survived. Never rejects. */
   async forget(eventId: string, body: Uint8Array, wasAlone: boolean): Promise<void> {
-    const keys = [...crashKeysOf(eventId, body).slice(0, wasAlone ? 2 : 1), ...this.unforgotten.splice(0)];
-    const keep = (key: Uint8Array): void => void (this.unforgotten.length < maxUnforgotten && this.unforgotten.push(key));
+    const own = wasAlone ? crashKeysOf(eventId, body) : [crashKeyOf(eventId, body)];
+    const keys = [...own, ...this.unforgotten.splice(0)];
+    const keep = (key: Uint8Array): void => {
+      if (this.unforgotten.length < maxUnforgotten) this.unforgotten.push(key);
+    };
     await Promise.all(keys.map((key) => this.counts.forgetTries(key).catch(() => keep(key))));
   }
 }
 
 const maxUnforgotten = 100;
 
-/**
- * The keys of an event's two counts: while it runs among others, and while it runs alone. They include the id, because in a custom
- * format different events can have the same body.
- */
-export const crashKeysOf = (eventId: string, body: Uint8Array): readonly [Uint8Array, Uint8Array] => {
-  const alone = Buffer.concat([Buffer.from(eventId), body, Buffer.from('\0')]);
-  return [alone.subarray(0, -1), alone];
-};
+/** The key of an event's count while it runs among others. It includes the id, because in a custom format events can have equal bodies. */
+export const crashKeyOf = (eventId: string, body: Uint8Array): Uint8Array => Buffer.concat([Buffer.from(eventId), body]);
 
-export const crashKeyOf = (eventId: string, body: Uint8Array): Uint8Array => crashKeysOf(eventId, body)[0];
+/** The key of its count while it runs alone. */
+const aloneKeyOf = (eventId: string, body: Uint8Array): Uint8Array =>
+  Buffer.concat([Buffer.from(eventId), body, Buffer.from('\0')]);
+
+/** The keys of both counts. */
+export const crashKeysOf = (eventId: string, body: Uint8Array): readonly [Uint8Array, Uint8Array] => [
+  crashKeyOf(eventId, body),
+  aloneKeyOf(eventId, body),
+];

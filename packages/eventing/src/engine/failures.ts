@@ -1,7 +1,7 @@
 import { inspect } from 'node:util';
 import { UnreadableMessage } from '../core/codec.js';
 import { codeOf } from '../core/database-client.js';
-import type { Failure } from '../core/ports.js';
+import type { Failed, Failure, Outcome } from '../core/ports.js';
 import { isError } from '../core/realms.js';
 
 /**
@@ -12,6 +12,8 @@ export class PermanentError extends Error {
   override readonly name = 'PermanentError';
   readonly permanent = true;
 }
+
+export const isFailed = (outcome: Outcome): outcome is Failed => outcome.type === 'retry' || outcome.type === 'park';
 
 /** Why retrying cannot help. Undefined for an ordinary error. */
 export const permanentReason = (error: unknown): Failure['reason'] | undefined => {

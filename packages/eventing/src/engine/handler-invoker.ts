@@ -29,16 +29,31 @@ interface Prepared {
   readonly handlers: readonly Handler[];
 }
 
-/** What the handlers receive in addition to their events. */
-type Resources<Tx> = { readonly guard?: KeyGuard<Tx> | undefined } & (
-  | { readonly tx: Tx }
-  | {
-      readonly transaction: Transaction<Tx>;
-      readonly prepared: readonly Prepared[];
-      /** Called when the handler has ended. The attempt lasts until its promise settles. */
-      readonly afterwards: (hasThrown: boolean) => Promise<unknown> | undefined;
-    }
-);
+/** The handlers run inside a transaction, and receive it as `tx`. */
+interface WithTransaction<Tx> {
+  readonly type: 'with-transaction';
+  readonly tx: Tx;
+}
+
+/** The handler of a consumer with `transaction: false` receives a function that opens a transaction. */
+interface WithoutTransaction<Tx> {
+  readonly type: 'without-transaction';
+  readonly transaction: Transaction<Tx>;
+  /** Called when the handler has ended. The attempt lasts until the returned promise settles. */
+  readonly onHandlerEnd: (hasThrown: boolean) => Promise<unknown> | undefined;
+}
+
+type Mode<Tx> = WithTransaction<Tx> | WithoutTransaction<Tx>;
+
+/** One call of the handlers, with an event or a batch. */
+interface Call<Tx> {
+  readonly attempt: Attempt;
+  /** The events as they were decoded, before a schema has changed their data. */
+  readonly events: readonly CloudEvent[];
+  readonly first: CloudEvent;
+  readonly prepared: readonly Prepared[];
+  readonly mode: Mode<Tx>;
+}
 
 /** Calls the handlers of a consumer within its middleware. Those that match an event run in the order in which they were added. */
 export class HandlerInvoker<Tx> {
@@ -46,6 +61,7 @@ export class HandlerInvoker<Tx> {
   /** Patterns of events that count as handled if no handler matches them, instead of becoming dead letters. */
   readonly ignored: string[] = [];
   takesBatches = false;
+  /** For an event in a custom format: the routing key with which its message arrived. */
   readonly routingKeys = new WeakMap<CloudEvent, string>();
 
   constructor(
@@ -62,7 +78,7 @@ export class HandlerInvoker<Tx> {
     );
   }
 
-  /** Returns a promise only when a schema must check the data. */
+  /** Finds the handlers of an event, and validates its data. Returns a promise only if the type has a schema. */
   prepare(read: CloudEvent, handlers = this.matching(read)): Prepared | Promise<Prepared> {
     const event = withGivenId(read);
     const { types } = this.service;
@@ -83,95 +99,114 @@ export class HandlerInvoker<Tx> {
     );
   }
 
-  /** Calls the handlers of an event or a batch, whatever their kind. */
-  call(attempt: Attempt, events: readonly CloudEvent[], resources: Resources<Tx>): Promise<void> {
+  /** Calls all handlers that match an event or a batch, in one transaction. */
+  callWithTransaction(attempt: Attempt, events: readonly CloudEvent[], tx: Tx, guard?: KeyGuard<Tx>): Promise<void> {
     const [first] = events;
     if (!first) return Promise.resolve();
-    // A batch has no single cause.
-    const cause = this.takesBatches ? undefined : first;
-    const middleware = this.service.middleware.length > 0 ? this.ownMiddleware() : undefined;
-    const call = (): Promise<void> =>
-      middleware
-        ? this.callThrough(middleware, attempt, first, events, resources)
-        : this.callEach(attempt, first, events, resources);
-    return attempt.call(first, () => this.service.scope.within(cause, resources.guard, call));
+    return this.inScope(attempt, first, guard, async () => {
+      const prepared = await this.prepareAll(events);
+      await this.invoke({ attempt, events, first, prepared, mode: { type: 'with-transaction', tx } });
+    });
   }
 
-  private ownMiddleware(): readonly Middleware<Tx>[] | undefined {
-    const own = this.service.middleware.filter(({ consumer = this.name }) => consumer === this.name);
-    return own.length > 0 ? own.map(({ middleware }) => middleware) : undefined;
+  /** Handlers without a transaction commit separately, so the caller prepares the event for one handler at a time. */
+  callWithoutTransaction(
+    attempt: Attempt,
+    event: CloudEvent,
+    prepared: Prepared,
+    { guard, ...callbacks }: Omit<WithoutTransaction<Tx>, 'type'> & { readonly guard: KeyGuard<Tx> | undefined },
+  ): Promise<void> {
+    const mode = { type: 'without-transaction', ...callbacks } as const;
+    return this.inScope(attempt, event, guard, () =>
+      this.invoke({ attempt, events: [event], first: event, prepared: [prepared], mode }),
+    );
   }
 
-  /** Middleware is not called for invalid or unknown events, or for attempts that a pause or the rate limit prevents. */
-  private async callThrough(
-    middleware: readonly Middleware<Tx>[],
+  /** Runs `work` under the attempt's timeout, and lets `publish` and `schedule` know which event is being handled. */
+  private inScope(
     attempt: Attempt,
     first: CloudEvent,
-    events: readonly CloudEvent[],
-    resources: Resources<Tx>,
+    guard: KeyGuard<Tx> | undefined,
+    work: () => Promise<void>,
   ): Promise<void> {
-    const prepared =
-      'prepared' in resources ? resources.prepared : await Promise.all(events.map(async (event) => this.prepare(event)));
-    admit(attempt, prepared);
+    // A batch has no single cause.
+    const cause = this.takesBatches ? undefined : first;
+    return attempt.call(first, () => this.service.scope.within(cause, guard, work));
+  }
+
+  /** With middleware, the events of a batch are validated concurrently, and otherwise one after another. */
+  private async prepareAll(events: readonly CloudEvent[]): Promise<readonly Prepared[]> {
+    if (this.middleware.length > 0) return Promise.all(events.map(async (event) => this.prepare(event)));
+    const prepared: Prepared[] = [];
+    for (const event of events) {
+      const one = this.prepare(event);
+      prepared.push(isPromise(one) ? await one : one);
+    }
+    return prepared;
+  }
+
+  /** `admit` throws if a pause or the rate limit prevents the attempt, so middleware never sees such an attempt. */
+  private invoke(call: Call<Tx>): Promise<void> {
+    const { middleware } = this;
+    call.attempt.admit(() => new Set(call.prepared.flatMap(({ handlers }) => handlers)).size);
+    return middleware.length > 0 ? this.callThrough(middleware, call) : this.callHandlers(call);
+  }
+
+  private get middleware(): readonly Middleware<Tx>[] {
+    const own = this.service.middleware.filter(({ consumer = this.name }) => consumer === this.name);
+    return own.map(({ middleware }) => middleware);
+  }
+
+  private async callThrough(middleware: readonly Middleware<Tx>[], call: Call<Tx>): Promise<void> {
+    const { attempt, events, prepared, mode } = call;
     const setUps = new SetUps<Tx>();
-    const call: MiddlewareCall<Tx> = {
+    const middlewareCall: MiddlewareCall<Tx> = {
       consumer: this.name,
       events: prepared.map(({ event }) => ({ ...event })) as [WithExtensions<CloudEvent>],
       attempt: Math.max(...events.map(attempt.numberOf)),
       get signal() {
         return attempt.signal;
       },
-      ...('tx' in resources && { tx: resources.tx }),
+      ...(mode.type === 'with-transaction' && { tx: mode.tx }),
       onTransaction: setUps.add,
     };
-    await throughMiddleware(middleware, call, async () => {
+    await throughMiddleware(middleware, middlewareCall, async () => {
       setUps.close();
-      if ('tx' in resources) await setUps.run(resources.tx);
-      const own = 'tx' in resources ? resources : { ...resources, transaction: setUps.before(resources.transaction) };
-      await this.callEach(attempt, first, events, own, prepared);
+      if (mode.type === 'with-transaction') {
+        await setUps.run(mode.tx);
+        await this.callHandlers(call);
+      } else {
+        await this.callHandlers({ ...call, mode: { ...mode, transaction: setUps.before(mode.transaction) } });
+      }
     });
   }
 
-  /** Calls each matching handler. First prepares and admits the events, unless the caller has done so. */
-  private async callEach(
-    attempt: Attempt,
-    first: CloudEvent,
-    events: readonly CloudEvent[],
-    resources: Resources<Tx>,
-    admitted?: readonly Prepared[],
-  ): Promise<void> {
-    const prepared = [...(admitted ?? ('prepared' in resources ? resources.prepared : []))];
-    for (const event of events.slice(prepared.length)) {
-      const one = this.prepare(event);
-      prepared.push(isPromise(one) ? await one : one);
-    }
-    if (!admitted) admit(attempt, prepared);
+  private async callHandlers(call: Call<Tx>): Promise<void> {
+    const { attempt, prepared, mode } = call;
     try {
       for (const handler of this.handlers) {
         const own = prepared.filter(({ handlers }) => handlers.includes(handler)).map(({ event }) => ({ ...event }));
         if (own.length === 0) continue;
         attempt.enter();
-        const result = await handler.handle(this.takesBatches ? own : own[0], ...this.argumentsOf(attempt, first, resources));
+        const result = await handler.handle(this.takesBatches ? own : own[0], ...this.argumentsOf(call));
         if (!this.takesBatches) attempt.result = result;
       }
     } catch (error) {
-      if ('afterwards' in resources) await resources.afterwards(true);
+      if (mode.type === 'without-transaction') await mode.onHandlerEnd(true);
       throw error;
     }
-    const ending = 'afterwards' in resources && resources.afterwards(false);
-    if (ending) await ending;
+    if (mode.type === 'without-transaction') await mode.onHandlerEnd(false);
   }
 
-  private argumentsOf(attempt: Attempt, event: CloudEvent, resources: Resources<Tx>): readonly unknown[] {
+  /** The arguments that follow the event: `tx` and the context, or only the context. */
+  private argumentsOf({ attempt, first, mode }: Call<Tx>): readonly unknown[] {
     const context = {
       get signal() {
         return attempt.signal;
       },
     };
-    if (!this.takesBatches) Object.assign(context, { attempt: attempt.numberOf(event) }, attempt.progress);
-    return 'tx' in resources ? [resources.tx, context] : [Object.assign(context, { transaction: resources.transaction })];
+    if (!this.takesBatches) Object.assign(context, { attempt: attempt.numberOf(first) }, attempt.progress);
+    if (mode.type === 'with-transaction') return [mode.tx, context];
+    return [Object.assign(context, { transaction: mode.transaction })];
   }
 }
-
-const admit = (attempt: Attempt, prepared: readonly Prepared[]): void =>
-  attempt.admit(() => new Set(prepared.flatMap(({ handlers }) => handlers)).size);

@@ -2,6 +2,7 @@ import { decodeEvent, UnreadableMessage } from '../core/codec.js';
 import type { Catalog, CloudEvent } from '../core/event.js';
 import { type Failed, type Inbox, type Processor, release, type RetryPolicy } from '../core/ports.js';
 import { deadlineOf } from './deadline.js';
+import { isFailed } from './failures.js';
 import { Scheduler } from './scheduler.js';
 import { type DecodedTask, maxBatchBytes, type Task, type Work } from './tasks.js';
 
@@ -45,7 +46,7 @@ export const createProcessor = (options: ProcessorOptions): Processor => {
   const { inbox, policy, onFailure, throttleAfter = batchesThrottleAfter, longestDeliveryMs } = options;
   const scheduler = new Scheduler({ name: inbox.service, inbox, policy, throttleAfter });
   const onOutcome: Work['onOutcome'] = (outcome, event) => {
-    if ('failure' in outcome) onFailure?.(outcome, event);
+    if (isFailed(outcome)) onFailure?.(outcome, event);
   };
   return processorOfBatches(scheduler, { ...workOf(options), onOutcome }, longestDeliveryMs);
 };
@@ -72,10 +73,11 @@ export const processorOfBatches = (scheduler: Scheduler, work: Work, longestDeli
       const { length } = task.message.body;
       if (bytes + length > maxBatchBytes) {
         await scheduler.run(batch);
-        [batch, bytes] = [[], 0];
+        batch = [];
+        bytes = 0;
       }
-      const read = scheduler.inFlight.read(task);
-      if (read) batch.push(read);
+      const decoded = scheduler.inFlight.decodeOrSettle(task);
+      if (decoded) batch.push(decoded);
       bytes += length;
     }
     await scheduler.run(batch);

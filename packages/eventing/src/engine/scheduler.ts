@@ -89,7 +89,7 @@ export class Scheduler {
           delivery.handlerCalls = Math.max(delivery.handlerCalls, step.handlerCalls);
           continue;
         case 'wait-for-database':
-          if (await this.runner.waitForDatabase(this.runner.outageOf(delivery), step.error, first.task)) continue;
+          if (await this.runner.waitForDatabase(this.runner.trackOutage(delivery), step.error, first.task)) continue;
           return this.retryAfterOutage(delivery, step.error);
         case 'finish':
           return this.succeed(tasks);

@@ -168,7 +168,7 @@ export class Slots implements Load {
   private readonly add = (tasks: readonly Task[]): void => {
     const { scheduler, prefetch, batchBy } = this.options;
     for (const task of tasks) {
-      const decoded = scheduler.inFlight.read(task);
+      const decoded = scheduler.inFlight.decodeOrSettle(task);
       if (!decoded) continue;
       const { subject } = decoded.event;
       const { length } = task.message.body;
@@ -261,7 +261,7 @@ export class Slots implements Load {
         taken.group = next.group;
         list.shift();
         const task = this.leave(next);
-        const decoded = next.decoded ?? scheduler.inFlight.read(task);
+        const decoded = next.decoded ?? scheduler.inFlight.decodeOrSettle(task);
         if (decoded) taken.tasks.push(decoded);
         taken.bytes += task.message.body.length;
       }

@@ -4,6 +4,7 @@ import { type Message, type Outcome, release, type RetryPolicy } from '../core/p
 import type { AttemptOptions } from './attempt.js';
 import type { Crashes } from './crashes.js';
 import { type Deadline, isOver } from './deadline.js';
+import { isFailed } from './failures.js';
 import { requeued } from './postponements.js';
 import { afterError, retriedForever } from './retry-policy.js';
 import type { SlowHandlers } from './slow-handlers.js';
@@ -56,8 +57,8 @@ export class TasksInFlight {
     });
   }
 
-  /** Returns undefined if the message was settled instead, because it cannot be read or cannot be handled now. */
-  read(task: Task): DecodedTask | undefined {
+  /** Decodes a message. If it is unreadable or cannot be handled now, settles it instead and returns undefined. */
+  decodeOrSettle(task: Task): DecodedTask | undefined {
     let outcome: Outcome;
     try {
       if (!this.isOver(task)) return { task, event: task.work.decode(task.message) };
@@ -105,7 +106,7 @@ export class TasksInFlight {
     this.held -= 1;
     const hasEnded = outcome.type === 'done' || outcome.type === 'park';
     if (hasEnded && event) this.slowHandlers.forgetTimeout(event);
-    if ('failure' in outcome && event) {
+    if (isFailed(outcome) && event) {
       const { id, type, subject } = withGivenId(event);
       resolve({ ...outcome, failure: { ...outcome.failure, event: { id, type, subject } } });
     } else resolve(outcome);

@@ -32,6 +32,9 @@ const longestSpan = 20_000;
 // The checkpoint moves after this many rows of other services, because every count of the backlog starts there.
 const maxUnstoredRows = 2_000;
 
+/** Whether a bus confirms an event only once the handlers have finished it. `LocalBus` says so with a property of this name. */
+export const confirmsWhenHandled = (bus: EventBus): boolean => 'confirmsWhenHandled' in bus;
+
 /** Publishes the log while one lease lasts. The checkpoint passes an event only when the bus has confirmed it, or when it is stored as refused. */
 export class LogPublisher {
   private readonly prefix: ConfirmedPrefix<Checkpoint>;
@@ -48,6 +51,8 @@ export class LogPublisher {
   private readonly subjects = new Map<string, number>();
   /** Whether a confirm waits for the handlers of this process, and for their retries. */
   private readonly awaitsHandlers: boolean;
+  /** With `broker: 'postgres'`, an event is published once it is copied to the tables. */
+  private readonly hasOnlyTables: boolean;
   private unstoredRows = 0;
   private heldBytes = 0;
   private isFull = false;
@@ -56,11 +61,12 @@ export class LogPublisher {
   private connectedAt = performance.now();
 
   constructor(private readonly options: LogPublisherOptions) {
-    const { lease, bus, onError } = options;
+    const { lease, bus, tables, onError } = options;
     this.read = this.written = lease.start;
     this.prefix = new ConfirmedPrefix(lease.start);
     this.refusals = new Refusals(lease, (event) => this.publishAgain(event), onError);
-    this.awaitsHandlers = 'confirmsWhenHandled' in bus;
+    this.awaitsHandlers = confirmsWhenHandled(bus);
+    this.hasOnlyTables = bus === tables;
   }
 
   /**
@@ -164,11 +170,11 @@ export class LogPublisher {
    * same transaction.
    */
   private async copy(page: LogPage, held: ReadonlySet<string>): Promise<ReadonlyMap<LogEntry, Copied | undefined> | undefined> {
-    const { lease, bus, tables, onProgress } = this.options;
+    const { lease, tables, onProgress } = this.options;
     if (!tables) return undefined;
     const entries = page.entries.filter(({ position, event }) => !held.has(position) && !this.refusals.unstoredOf(event.subject));
     if (entries.length === 0) return undefined;
-    const mayPass = bus === tables && this.prefix.span === 0 && entries.length + held.size === page.entries.length;
+    const mayPass = this.hasOnlyTables && this.prefix.span === 0 && entries.length + held.size === page.entries.length;
     const fenceOf = (isWhole: boolean) => (parameter: Parameter) =>
       lease.renewal(parameter, mayPass && isWhole ? page.reached : undefined);
     const events = entries.map(({ event }) => event);
@@ -185,7 +191,7 @@ export class LogPublisher {
     const { bus, tables } = this.options;
     const [copied] = (await tables?.copy([event])) ?? [];
     if (copied instanceof RefusedEvent) throw copied;
-    if (bus !== tables) await bus.publish(event, true, copied);
+    if (!this.hasOnlyTables) await bus.publish(event, true, copied);
   }
 
   private publish(
@@ -211,7 +217,7 @@ export class LogPublisher {
 
   /** The callbacks must not retain `event`, because its parsed data can take much more memory than `bytes`. */
   private publishOne({ position, event, bytes }: LogEntry, confirm: () => void, copied: Copied | undefined): void {
-    const { bus, tables, signal } = this.options;
+    const { bus, signal } = this.options;
     const { id, type, subject } = event;
     const hold = (error: unknown): void => {
       if (!(error instanceof RefusedEvent)) throw error;
@@ -220,7 +226,7 @@ export class LogPublisher {
     };
     const outcome = this.refusals.unstoredOf(subject) ?? copied;
     if (outcome instanceof RefusedEvent) return hold(outcome);
-    if (bus === tables) return confirm();
+    if (this.hasOnlyTables) return confirm();
     const publishing = bus.publish(event, BigInt(position) <= this.inherited, outcome).then(confirm, hold);
     this.subjects.set(subject, (this.subjects.get(subject) ?? 0) + 1);
     this.heldBytes += bytes;

@@ -2,7 +2,7 @@ import { type DatabaseClient, isOpen, type Statement, writeIn } from '../core/da
 import { type CloudEvent, dataSchemaOf } from '../core/event.js';
 import type { ExtensionValues } from '../core/extensions.js';
 
-type Named = Statement & { readonly name: string };
+type NamedStatement = Statement & { readonly name: string };
 
 interface OutboxEvent {
   readonly id: string;
@@ -14,9 +14,11 @@ interface OutboxEvent {
 }
 
 /**
- * Appends events to the log in the caller's transaction, in one statement. Until that transaction ends, others that publish for the same
- * subjects wait: a subject is locked before its event gets a position, so that positions are in the order of commits. Resolves with the id of the
- * transaction. With `mayRepeatIds`, an event may be a job that has failed before, which then no longer reads as failed.
+ * Appends events to the log in the caller's transaction, in one statement, and resolves with the id of that transaction.
+ *
+ * A subject is locked before its event gets a position, so that positions are in commit order. Other transactions that publish
+ * for the same subject therefore wait. `mayRepeatIds` means that the caller chose an id, which may belong to a tracked job that
+ * has failed. The statement then forgets that failure, so that `getJob` waits for the new run.
  */
 export const appendToOutbox = async <Tx>(
   database: DatabaseClient<Tx>,
@@ -26,24 +28,37 @@ export const appendToOutbox = async <Tx>(
   mayRepeatIds = false,
 ): Promise<string | undefined> => {
   const [event] = events;
-  const forgotten = mayRepeatIds ? `eventing.forget_failed_job(metadata ->> 'source', id, type)::integer` : '0';
+  const forgotten = mayRepeatIds ? forgetFailedJob : '0';
   const statement = event && events.length === 1 ? insertOne(service, event, forgotten) : insertAll(service, events, forgotten);
   const name = mayRepeatIds ? `${statement.name}-with-ids` : statement.name;
   return (await writeIn<{ xid: string }, Tx>(database, tx, { ...statement, name }))[0]?.xid;
 };
 
-/** Where no plans are kept, this statement takes half the time of the one for several events. */
-const insertOne = (service: string, { id, type, subject, time, data, metadata }: OutboxEvent, forgotten: string): Named => ({
+/** SQL for a RETURNING clause, where it runs once for each new event without another round trip. */
+const forgetFailedJob = `eventing.forget_failed_job(metadata ->> 'source', id, type)::integer`;
+
+/** SQL: a condition that is always true. It locks the subject $4 of the service $1 before the insert, without another round trip. */
+const afterLockingSubject = `pg_advisory_xact_lock(hashtextextended($1::text || ' ' || $4::text, 0)) is not null`;
+
+/** A single event has its own statement, which takes half the time of `insertAll` on a connection that keeps no plans. */
+const insertOne = (
+  service: string,
+  { id, type, subject, time, data, metadata }: OutboxEvent,
+  forgotten: string,
+): NamedStatement => ({
   name: 'append-event',
   text: `
     insert into eventing.event_log (service, id, type, schema_version, subject, time, data, metadata)
     select $1::text, $2::text, $3::text, 1, $4::text, $5::text::timestamptz, $6::text::jsonb, $7::text::jsonb
-    where ${isOpen} and pg_advisory_xact_lock(hashtextextended($1::text || ' ' || $4::text, 0)) is not null
+    where ${isOpen} and ${afterLockingSubject}
     returning pg_current_xact_id()::text as xid, ${forgotten} as forgotten`,
   values: [service, id, type, subject, time, JSON.stringify(data), JSON.stringify(metadata)],
 });
 
-const insertAll = (service: string, events: readonly OutboxEvent[], forgotten: string): Named => ({
+/**
+ * Locks the subjects in one order, which prevents deadlocks. `subjects > 0` makes the insert wait until all of them are locked.
+ */
+const insertAll = (service: string, events: readonly OutboxEvent[], forgotten: string): NamedStatement => ({
   name: 'append-events',
   text: `
       with event as (

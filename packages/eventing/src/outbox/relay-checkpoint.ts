@@ -78,17 +78,27 @@ interface StoredRelay {
   readonly isMigrated: boolean;
 }
 
-export const readStoredRelay = async (database: Queryable, service: string, marks = storedMarks): Promise<StoredRelay> => {
-  const [row] = await database.query<
-    CheckpointRow & { leader: string | null; leading: number | string; migrated: number | string }
-  >({
-    name: marks === storedMarks ? 'read-checkpoint' : 'derive-checkpoint',
+interface RelayRow extends CheckpointRow {
+  readonly leader: string | null;
+  readonly leading: number | string;
+  readonly migrated: number | string;
+}
+
+/** The row's `marks` are empty if the SQL in `marks` yields none. */
+const readRow = async (database: Queryable, service: string, name: string, marks: string): Promise<RelayRow | undefined> => {
+  const [row] = await database.query<RelayRow>({
+    name,
     text: `select coalesce(${marks}::text, '') as marks, position::text as position, leader,
              coalesce(leader_until > now(), false)::integer as leading, (${marksColumn} is not null)::integer as migrated
            from eventing.relays where service = $1::text`,
     values: [service],
   });
-  if (row?.marks === '') return readStoredRelay(database, service, derivedMarks);
+  return row;
+};
+
+export const readStoredRelay = async (database: Queryable, service: string): Promise<StoredRelay> => {
+  let row = await readRow(database, service, 'read-checkpoint', storedMarks);
+  if (row?.marks === '') row = await readRow(database, service, 'derive-checkpoint', derivedMarks);
   const leading = Number(row?.leading) === 1;
   const { handed } = JSON.parse(row?.marks ?? '{}') as { readonly handed?: Handed };
   return {

@@ -3,7 +3,7 @@ import { readFileSync, readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { isError } from '../core/realms.js';
 import { endSilentStatements } from '../postgres/silent-statements.js';
-import { type Parameter, statementOf, unflushed } from '../postgres/sql.js';
+import { type Parameter, statementOf, skipDiskFlush } from '../postgres/sql.js';
 import type { ServiceLog } from './log.js';
 import { type Checkpoint, currentOrigin, firstCheckpoint } from './log-mark.js';
 import { assignCheckpoint, type CheckpointRow, derivedMarks, storedMarks, toCheckpoint } from './relay-checkpoint.js';
@@ -57,7 +57,7 @@ export class Lease {
                returning leader, ${currentOrigin} as origin, marks::text as marks, position::text as position)
              select * from won
              union all
-             select leader, null, '', '' from eventing.relays where service = $1::text and ${isFree} is not true`,
+             select leader, null as origin, '' as marks, '' as position from eventing.relays where service = $1::text and ${isFree} is not true`,
       values: [log.service, leader, crashed],
     });
     // The lease is free, but the row or its marks are missing, or another process was faster.
@@ -80,7 +80,7 @@ export class Lease {
   renewal(parameter: Parameter, checkpoint?: Checkpoint, handedUpTo?: Checkpoint): string {
     const handed = handedUpTo && { leader: this.leader, upTo: handedUpTo };
     return `update eventing.relays set ${checkpoint ? `${assignCheckpoint(checkpoint, parameter, { handed })}, ` : ''}leader_until = ${leaseEnd}
-            from (select ${unflushed}) setting where ${this.isHeld(parameter, checkpoint)}`;
+            from (select ${skipDiskFlush}) setting where ${this.isHeld(parameter, checkpoint)}`;
   }
 
   /** Does nothing while an earlier call is pending, because otherwise a locked row would tie up every connection of the service's pool. */

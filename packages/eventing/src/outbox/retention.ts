@@ -33,7 +33,7 @@ export const inboxExpiry = {
   table: 'eventing.inbox',
   column: 'handled_at',
   returning: ['service', 'event_time'],
-  record: `insert into eventing.deleted_events as known
+  record: `insert into eventing.deleted_events as known (service, until)
            select 'inbox:' || service, least(max(coalesce(event_time, at)), now()) from deleted group by service order by service
            on conflict (service) do update set until = greatest(known.until, excluded.until)`,
 };
@@ -158,7 +158,7 @@ export const publishedEvents = (service: string, ms: number): Expiry => {
     indexed: 'stream is null',
     condition: `stream is null and ${isOwn} and coalesce(${isPassed}, false)
       and not exists (select from eventing.refused_events held where held.position = event_log.position offset 0)`,
-    record: `insert into eventing.deleted_events as known select ${name}, max(at) from deleted having count(*) > 0
+    record: `insert into eventing.deleted_events as known (service, until) select ${name}, max(at) from deleted having count(*) > 0
              on conflict (service) do update set until = greatest(known.until, excluded.until)`,
   };
 };

@@ -30,8 +30,8 @@ interface Committing<Tx> {
   readonly isContended: boolean;
 }
 
-/** Decides whether to chain. If so, it reserves the next event for the attempt's slot, and returns that event. */
-export const chooseNextEvent = <Tx>({ attempt, commits, tx, isContended }: Committing<Tx>): CloudEvent | undefined => {
+/** If the commit can be chained, reserves the next event for the attempt's slot, and returns that event. */
+export const reserveNextEvent = <Tx>({ attempt, commits, tx, isContended }: Committing<Tx>): CloudEvent | undefined => {
   const hasRateLimit = attempt.permit !== undefined;
   const isEnding = attempt.deadline.signal.aborted || attempt.options.pause?.isPaused === true;
   if (isContended || hasRateLimit || isEnding) return undefined;

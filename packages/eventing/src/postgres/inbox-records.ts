@@ -19,7 +19,7 @@ export interface InboxOptions<Tx> {
 }
 
 type Key = Pick<CloudEvent, 'source' | 'id'>;
-/** The key is missing if the statement had only one record. */
+/** A row that `insertRecords` returns. It lacks `source` and `id` if the statement had only one record. */
 export type Added = Key & { readonly role: string; readonly isolation: string };
 
 export interface InboxRecord extends Key {
@@ -44,6 +44,7 @@ export const recordOf = (event: CloudEvent, tries: number, suffix = ''): InboxRe
 export const recordsOf = (attempt: Attempt, event: CloudEvent, suffixes: readonly string[]): readonly InboxRecord[] =>
   suffixes.map((suffix) => recordOf(event, attempt.numberOf(event), suffix));
 
+/** The events that have one of these keys. If a batch contains an event twice, only the first copy is returned. */
 export const firstWithKeys = (events: readonly CloudEvent[], keys: readonly Key[]): readonly CloudEvent[] => {
   const left = new Set(keys.map(textOf));
   return events.filter((event) => left.delete(textOf(storedKeyOf(event))));
@@ -75,16 +76,20 @@ export const explainLock = (cause: unknown): never => {
 };
 
 /**
- * SQL: the role, isolation level and ids of the transaction, and its time limit in $1. After `timeoutMs`, the library ends the transaction. Where it cannot, because
- * the pool is full or the instance is cut off, PostgreSQL does so a little later, and frees its locks. Limits that the service has set stay.
+ * SQL: limits the transaction to $1 milliseconds, unless $1 is null or the service has set limits of its own. The library ends a
+ * transaction itself after `timeoutMs`. If it cannot, because the pool is full or the instance is cut off, PostgreSQL then does so a
+ * little later. This is selected as a column of the first statement, which saves a round trip.
  */
-const transactionColumns = `current_setting('role') as role, current_setting('transaction_isolation') as isolation,
-  pg_current_xact_id()::text as xid, pg_backend_pid()::text as pid, concat(
+const setTimeLimits = `concat(
   case when $1::text is not null and current_setting('statement_timeout') = '0' then set_config('statement_timeout', $1::text, true) end,
   case when $1::text is not null and current_setting('idle_in_transaction_session_timeout') = '0'
-    then set_config('idle_in_transaction_session_timeout', $1::text, true) end) as limits`;
+    then set_config('idle_in_transaction_session_timeout', $1::text, true) end)`;
 
-// Each of these statements returns a row for each record that it has added.
+const transactionColumns = `current_setting('role') as role, current_setting('transaction_isolation') as isolation,
+  pg_current_xact_id()::text as xid, pg_backend_pid()::text as pid, ${setTimeLimits} as limits`;
+
+// Each of these statements returns a row for each record that it has added. `add_event_to_inbox` inserts a single record, and
+// returns whether it did so.
 const addEvent = `select ${transactionColumns}
   where eventing.add_event_to_inbox($2::text, $3::text, $4::text, $5::text, $6::text::float8, $7::integer, $8::text::boolean)`;
 const addEvents = `select added_source as source, added_id as id, ${transactionColumns}

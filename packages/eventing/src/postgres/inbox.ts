@@ -43,8 +43,9 @@ export class TransactionInbox<Tx> {
   }
 
   /**
-   * Usually the first statement of the transaction skips cancelled jobs. Under SERIALIZABLE, that read of eventing.job_results would conflict with
-   * the result that every other job writes, so cancellations are looked up beforehand. The last step still fails for a job that is cancelled later.
+   * The first statement of a transaction usually skips cancelled jobs itself. Under SERIALIZABLE, its read of
+   * eventing.job_results would conflict with the results that other jobs write, so the caller has looked up `cancelled`
+   * beforehand. If a job is cancelled after that, the transaction's last step still fails.
    */
   private async onceExcept(cancelled: readonly CloudEvent[], attempt: Attempt, work: Work<Tx>): Promise<undefined> {
     const events = attempt.events.filter((event) => !cancelled.includes(event));
@@ -76,6 +77,6 @@ export class TransactionInbox<Tx> {
 
 const isTimer = ({ events }: Attempt): boolean => events[0]?.source === timerSource;
 
-/** Rejects unless the database accepts changes of the inbox from this process. Changes nothing. */
+/** Rejects unless this process can write to the inbox. It inserts no row, but a read-only server still refuses the statement. */
 export const probeInbox = (database: Queryable): Promise<unknown> =>
   database.query({ text: `insert into eventing.inbox (service, source, id) select '', '', '' where false` });

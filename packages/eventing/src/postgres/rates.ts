@@ -1,11 +1,12 @@
-import type { Queryable } from '../core/database-client.js';
+import type { Queryable, Statement } from '../core/database-client.js';
 import type { RateLimit } from '../engine/consumer-types.js';
 import type { RequestTokens, TokenRequest } from '../engine/rate-limiter.js';
-import { unflushed } from './sql.js';
+import { skipDiskFlush, statementOf } from './sql.js';
 
 /**
- * A number of calls that had started by the time `at`. With `holder`, they are instead calls that this instance may start until
- * `at`. Either way, they count towards the limit until `perMs` after `at`.
+ * An entry of the column `slots`. Without `holder`, it stands for calls that had started by the time `at`. With `holder`, it
+ * stands for calls which that instance may start until `at`. Either way, the calls count towards the limit until `perMs` after
+ * `at`.
  */
 interface Entry {
   readonly holder: string | null;
@@ -20,35 +21,50 @@ interface Entry {
 const parts = 50;
 const now = '(extract(epoch from now()) * 1000)::float8';
 
-/** When `for update` has waited for another instance, it returns the row as that instance left it. A subquery of `set` could see the older one. */
-const textOf = ({ perMs }: RateLimit): string => `
-  with locked as materialized (select slots from eventing.rates where consumer = $1::text for update),
-  kept as (
-    select holder, max(at) as at, sum(calls) as calls, per from (
-      select holder, at, calls, coalesce(per, $5::text::float8) as per
-      from locked, jsonb_to_recordset(slots) as entry (holder text, at float8, calls integer, per float8)
-      where holder is distinct from $2::text
-      union all select null, ceil(${now} - $3::text::float8), $4::text::integer, $5::text::float8) entry
-    where calls > 0 and at > ${now} - greatest(per, $5::text::float8) group by holder, per, floor(at * ${parts} / per)),
-  free as (
-    select least($6::text::integer, $7::text::integer - $8::text::integer - coalesce(sum(calls), 0)) as calls
-    from kept where at > ${now} - $5::text::float8),
-  entry as (
-    select * from kept union all
-    select $2::text, ceil(${now} + $9::text::float8), $8::text::integer + case when calls >= $10::text::integer then calls else 0 end,
-      $5::text::float8 from free),
-  updated as (
-    update eventing.rates set used_at = now(), slots = (select coalesce(jsonb_agg(entry), '[]') from entry where calls > 0)
-    where consumer = $1::text and exists (select from locked) returning slots)
-  select slots::text as slots, ${now} as now${perMs <= 1_000 ? `, ${unflushed} as setting` : ''} from updated`;
+/**
+ * Reports used tokens and takes new ones, in one statement. The entries are read in `locked`, because `for update` returns the row
+ * as another instance has left it, whereas a subquery of `set` could see an older version.
+ */
+const buildUpdate = (consumer: string, holder: string, limit: RateLimit, request: TokenRequest): Statement =>
+  statementOf((parameter) => {
+    const asText = (value: string): string => `${parameter(value)}::text`;
+    const asFloat = (value: number): string => `${parameter(`${value}`)}::text::float8`;
+    const asInteger = (value: number): string => `${parameter(`${value}`)}::text::integer`;
+    const ofConsumer = `consumer = ${asText(consumer)}`;
+    const thisHolder = asText(holder);
+    const perMs = asFloat(limit.perMs);
+    const held = asInteger(request.held);
+    return `
+      with locked as materialized (select slots from eventing.rates where ${ofConsumer} for update),
+      kept as (
+        select holder, max(at) as at, sum(calls) as calls, per from (
+          select holder, at, calls, coalesce(per, ${perMs}) as per
+          from locked, jsonb_to_recordset(slots) as entry (holder text, at float8, calls integer, per float8)
+          where holder is distinct from ${thisHolder}
+          union all
+          select null as holder, ceil(${now} - ${asFloat(request.agoMs)}) as at, ${asInteger(request.begun)} as calls, ${perMs} as per) entry
+        where calls > 0 and at > ${now} - greatest(per, ${perMs}) group by holder, per, floor(at * ${parts} / per)),
+      free as (
+        select least(${asInteger(request.wanted)}, ${asInteger(limit.max)} - ${held} - coalesce(sum(calls), 0)) as calls
+        from kept where at > ${now} - ${perMs}),
+      entry as (
+        select holder, at, calls, per from kept
+        union all
+        select ${thisHolder} as holder, ceil(${now} + ${asFloat(request.leaseMs)}) as at,
+          ${held} + case when calls >= ${asInteger(request.least)} then calls else 0 end as calls, ${perMs} as per
+        from free),
+      updated as (
+        update eventing.rates set used_at = now(), slots = (select coalesce(jsonb_agg(entry), '[]') from entry where calls > 0)
+        where ${ofConsumer} and exists (select from locked) returning slots)
+      select slots::text as slots, ${now} as now${limit.perMs <= 1_000 ? `, ${skipDiskFlush} as setting` : ''} from updated`;
+  });
 
-/** The tokens of a consumer's rate limit, which all instances share in the column `slots`. `holder` names this one. */
+/** The tokens of a consumer's rate limit, which all instances share in the column `slots`. `holder` names this instance. */
 export const tokensOf = (database: Queryable, consumer: string, holder: string, limit: RateLimit): RequestTokens => {
-  const text = textOf(limit);
-  const update = async ({ agoMs, begun, wanted, held, leaseMs, least }: TokenRequest) => {
-    const values = [consumer, holder, agoMs, begun, limit.perMs, wanted, limit.max, held, leaseMs, least].map(String);
+  const update = async (request: TokenRequest) => {
+    const statement = buildUpdate(consumer, holder, limit, request);
     for (;;) {
-      const [row] = await database.query<{ slots: string; now: number | string }>({ text, values });
+      const [row] = await database.query<{ slots: string; now: number | string }>(statement);
       if (row) return row;
       await database.query({
         text: `insert into eventing.rates (consumer, slots) values ($1::text, '[]') on conflict do nothing`,

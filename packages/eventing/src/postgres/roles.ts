@@ -1,4 +1,4 @@
-import type { Statement } from '../core/database-client.js';
+import { runWithoutRows, type Statement } from '../core/database-client.js';
 import type { HandlerTransaction } from './transactions.js';
 
 /**
@@ -15,11 +15,14 @@ export const withRole = async <Tx>(
   if (ofHandler !== role) await switchRole(transaction, ofHandler);
 };
 
-/** Like the first half of `withRole`, but nobody has to read an answer. The step itself returns to the role in `eventing.handler_role`. */
+/**
+ * Like the first half of `withRole`, for a step that is sent together with COMMIT, so that no answer can be read. The handler's role
+ * is kept in the setting `eventing.handler_role`, from which the step itself restores it.
+ */
 export const leaveHandlerRole = (role: string): Statement => ({
   name: 'leave-handler-role',
-  text: `select 1 as never where case when current_setting('role') <> $1::text
-           then concat(set_config('eventing.handler_role', current_setting('role'), true), set_config('role', $1::text, true)) is null end`,
+  text: runWithoutRows(`case when current_setting('role') = $1::text then ''
+    else concat(set_config('eventing.handler_role', current_setting('role'), true), set_config('role', $1::text, true)) end`),
   values: [role],
 });
 

@@ -3,50 +3,62 @@ import { damaged } from './schema-errors.js';
 import { type Execute, schemaVersions } from './schema.js';
 import { functionStatements, readStatements } from './sql-functions.js';
 
+interface SchemaObject {
+  readonly kind: 'table' | 'type' | 'function' | 'trigger';
+  readonly name: string;
+}
+
+/** Such as `table eventing.inbox` or `trigger keep_refused`. */
+const describe = ({ kind, name }: SchemaObject): string => `${kind} ${name}`;
+
 /** Rejects when a schema of the newest version, or of a newer one, lacks a table, a type, a function or a trigger. */
 export const checkSchema = async (run: Execute, version: number): Promise<void> => {
   const missing = await findMissing(run);
+  const names = missing.map(describe).join(', ');
   if (canRestore(version, missing))
     throw new Error(
-      `The schema eventing is damaged: it lacks ${missing.join(', ')}. To restore what is missing, run: ${adviseCommand('migrate')}`,
+      `The schema eventing is damaged: it lacks ${names}. To restore what is missing, run: ${adviseCommand('migrate')}`,
     );
-  if (missing.length > 0) throw damaged(`it lacks ${missing.join(', ')}`);
+  if (missing.length > 0) throw damaged(`it lacks ${names}`);
 };
 
 /** The tables, types, functions and triggers of the newest version that the database lacks. */
-export const findMissing = async (run: Execute): Promise<readonly string[]> => {
-  const rows = await run<{ name: string }>({
+export const findMissing = async (run: Execute): Promise<readonly SchemaObject[]> => {
+  const existing = await run<SchemaObject>({
     text: `with own as (select oid from pg_catalog.pg_namespace where nspname = 'eventing')
-           select case relkind when 'c' then 'type' else 'table' end || ' eventing.' || relname::text as name
+           select case relkind when 'c' then 'type' else 'table' end as kind, 'eventing.' || relname::text as name
            from pg_catalog.pg_class join own on own.oid = relnamespace
            union all
-           select 'function eventing.' || proname::text from pg_catalog.pg_proc join own on own.oid = pronamespace
+           select 'function' as kind, 'eventing.' || proname::text as name from pg_catalog.pg_proc join own on own.oid = pronamespace
            union all
-           select 'trigger ' || tgname::text
+           select 'trigger' as kind, tgname::text as name
            from pg_catalog.pg_trigger join pg_catalog.pg_class on pg_class.oid = tgrelid join own on own.oid = relnamespace`,
   });
-  const missing = new Set([...schemaVersions.flat(), ...functionStatements()].flatMap((text) => objectCreatedBy(text) ?? []));
-  for (const { name } of rows) missing.delete(name);
-  return [...missing];
+  const expected = [...schemaVersions.flat(), ...functionStatements()].flatMap((text) => objectCreatedBy(text) ?? []);
+  const missing = new Map(expected.map((object) => [describe(object), object]));
+  for (const object of existing) missing.delete(describe(object));
+  return [...missing.values()];
 };
 
-/** Functions and triggers hold no data. But this release does not know their text in a newer version of the schema. */
-export const canRestore = (version: number, missing: readonly string[]): boolean =>
-  version === schemaVersions.length && missing.length > 0 && missing.every((name) => /^(function|trigger) /.test(name));
+/** Functions and triggers hold no data, so they can be created again, unless the schema is newer than this release knows. */
+export const canRestore = (version: number, missing: readonly SchemaObject[]): boolean =>
+  version === schemaVersions.length &&
+  missing.length > 0 &&
+  missing.every(({ kind }) => kind === 'function' || kind === 'trigger');
 
-export const statementsToRestore = (missing: readonly string[]): readonly string[] => {
-  const triggers = schemaVersions
-    .flat()
-    .filter((text) => missing.some((name) => name.startsWith('trigger ') && name === objectCreatedBy(text)));
+export const statementsToRestore = (missing: readonly SchemaObject[]): readonly string[] => {
+  const triggers = schemaVersions.flat().filter((text) => {
+    const created = objectCreatedBy(text);
+    return created?.kind === 'trigger' && missing.some(({ kind, name }) => kind === 'trigger' && name === created.name);
+  });
   const locks = triggers.flatMap((text) => / on (eventing\.\w+)/.exec(text)?.[1] ?? []).map(lockTable);
   return [...functionStatements(), ...locks, ...triggers, ...readStatements('hand-over.sql')];
 };
 
-/** What a statement creates, such as `table eventing.inbox` or `trigger keep_refused`. */
-const objectCreatedBy = (statement: string): string | undefined => {
+const objectCreatedBy = (statement: string): SchemaObject | undefined => {
   const [, kind, name] =
     /^create (?:or replace |constraint )?(table|type|function|trigger) (?:if not exists )?([\w.]+)/.exec(statement) ?? [];
-  return name && `${kind} ${name}`;
+  return name ? { kind: kind as SchemaObject['kind'], name } : undefined;
 };
 
 /**

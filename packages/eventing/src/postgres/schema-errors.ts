@@ -1,13 +1,22 @@
 import { adviseCommand } from '../core/advice.js';
 import { isError } from '../core/realms.js';
 
-/** Throws the error of one of the library's own statements. Explains a missing table or column. */
+/** An error can pass `explainMissingSchema` twice, and must not be explained again. */
+const explanations = new WeakSet<Error>();
+
+const explanation = (message: string, options?: ErrorOptions): Error => {
+  const error = new Error(message, options);
+  explanations.add(error);
+  return error;
+};
+
+/** Rethrows the error of one of the library's own statements. If PostgreSQL misses a table, function or column, it says what to do. */
 export const explainMissingSchema = (cause: unknown): never => {
+  if (isError(cause) && explanations.has(cause)) throw cause;
   const messages = messagesOf(cause);
-  if (messages.startsWith('The schema eventing')) throw cause;
   const [, table] = /relation "(eventing\.\w+)" does not exist/.exec(messages) ?? [];
   if (table)
-    throw new Error(
+    throw explanation(
       `The schema eventing does not exist yet, or has lost the table ${table}. Call start() first, or run: ${adviseCommand('migrate')}`,
       { cause },
     );
@@ -16,7 +25,7 @@ export const explainMissingSchema = (cause: unknown): never => {
       messages,
     )
   )
-    throw new Error(
+    throw explanation(
       `The schema eventing does not exist yet, or is older than this version needs. Call start() first, or run: ${adviseCommand('migrate')}`,
       { cause },
     );
@@ -36,7 +45,7 @@ export const explainFailedMigration = (cause: unknown): never => {
 };
 
 export const damaged = (what: string, options?: ErrorOptions): Error =>
-  new Error(
+  explanation(
     `The schema eventing is damaged: ${what}. A schema tool may have changed it. Restore it from a backup, or compare it with: ${adviseCommand('sql')}`,
     options,
   );

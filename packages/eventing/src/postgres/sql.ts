@@ -17,8 +17,11 @@ export const after = (ms: string): string => `now() + ${ms}::text::float8 * inte
 /** SQL: a time as `toISOString` writes it. */
 export const isoTextOf = (time: string): string => `to_char(${time} at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"')`;
 
-/** SQL: lets the commit return without waiting for the disk. For changes whose loss would only repeat an event. */
-export const unflushed = `set_config('synchronous_commit', 'off', true)`;
+/**
+ * SQL: lets the statement's commit return without waiting for the disk, for changes whose loss would only repeat an event. Select
+ * it as an extra column, which saves the round trip of `SET LOCAL`.
+ */
+export const skipDiskFlush = `set_config('synchronous_commit', 'off', true)`;
 
 /** SQL: a parameter as an array that is parsed once. With a plain cast, PostgreSQL parses it again for each row that it filters. */
 export const arrayIn = (parameter: string, type: 'uuid' | 'text' | 'bigint'): string =>

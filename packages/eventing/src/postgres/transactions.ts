@@ -29,7 +29,7 @@ import {
 import { isError } from '../core/realms.js';
 import type { Attempt } from '../engine/attempt.js';
 import { addTag, type Backend, cancelBackend, newTag, terminateBackend } from './backends.js';
-import { chooseNextEvent, type FirstStatements, Handover } from './chain.js';
+import { reserveNextEvent, type FirstStatements, Handover } from './chain.js';
 
 /** The steps of a transaction in which a handler runs. */
 export interface HandlerTransaction<Tx> {
@@ -117,7 +117,7 @@ export class Transactions<Tx> {
     tag: string,
   ): NextTransaction<Tx> | undefined {
     const isContended = this.waiting.length > 0 || this.unended.length > 0;
-    const event = commits && chooseNextEvent({ attempt, commits, tx, isContended });
+    const event = commits && reserveNextEvent({ attempt, commits, tx, isContended });
     if (!event) return undefined;
     const statement = first.buildFor(event);
     return {

@@ -74,11 +74,11 @@ const selectCounts = `
      where consumer = wanted and key is null and due > now()
      order by due limit (select ${maxJobs}))
     union all
-    (select 1, claim, error, postponed, error is not null from eventing.jobs
+    (select 1 as size, claim, error, postponed, error is not null as is_retrying from eventing.jobs
      where consumer = wanted and key is not null and due > now()
      order by due limit (select ${maxJobs}))
     union all
-    (select tail - head + 1, claim, error, postponed, false from eventing.held_subjects
+    (select tail - head + 1 as size, claim, error, postponed, false as is_retrying from eventing.held_subjects
      where consumer = wanted and due > now()
      order by due limit (select ${maxSubjects}))),
   held as (

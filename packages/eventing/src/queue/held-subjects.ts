@@ -130,7 +130,7 @@ export const keepRecordsOfHeld = async (
                from event cross join lateral (select * from eventing.held_subjects where id = subject_id offset 0) held
                where starts_with(consumer, $1::text || '.') and (error is not null or head > 1) and $2::text::timestamptz > (
                  select handled_at from eventing.inbox where source = held.source and id = event_id and service = consumer)
-               order by 1, 2, 3
+               order by held.source, event_id, consumer
                on conflict (source, id, service) do update set handled_at = greatest(known.handled_at, excluded.handled_at))
              select subject_id::text as subject, position::text as position
              from (select * from event order by subject_id, position offset ${eventsAtOnce - 1}) edge`,

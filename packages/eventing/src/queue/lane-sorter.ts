@@ -3,7 +3,7 @@ import type { Queryable } from '../core/database-client.js';
 import type { CloudEvent } from '../core/event.js';
 import { extensionsOf } from '../core/extensions.js';
 import type { Message } from '../core/ports.js';
-import { indexKeyOf, microsecondsOf, type Parameter, storable, timeOf, unflushed } from '../postgres/sql.js';
+import { indexKeyOf, microsecondsOf, type Parameter, storable, timeOf, skipDiskFlush } from '../postgres/sql.js';
 import type { ClaimLoop, Source } from './claim-loop.js';
 import { Cursor } from './cursor.js';
 import { type MessageRow, readMessage } from './stored-messages.js';
@@ -210,7 +210,7 @@ export class LaneSorter implements Source {
     const { database, consumer } = this.options;
     await database.query({
       name: 'sort-jobs',
-      text: `select eventing.sort_jobs($1::text, $2::text::jsonb)::text as sorted, ${unflushed} as setting`,
+      text: `select eventing.sort_jobs($1::text, $2::text::jsonb)::text as sorted, ${skipDiskFlush} as setting`,
       values: [consumer, JSON.stringify(Object.fromEntries(lanes))],
     });
     this.options.onSorted();

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { Outcome } from '../core/ports.js';
 import type { GroupOptions } from '../engine/consumer-types.js';
-import { arrayIn, arrayOf, microsecondsOf, millisecondsOf, type Parameter, storable, unflushed } from '../postgres/sql.js';
+import { arrayIn, arrayOf, microsecondsOf, millisecondsOf, type Parameter, storable, skipDiskFlush } from '../postgres/sql.js';
 import { LaneSorter, type LaneSorterOptions } from './lane-sorter.js';
 import { StartReports } from './start-reports.js';
 import { type ClaimResult, type JobRow, JobStore, type JobStoreOptions } from './store.js';
@@ -170,7 +170,7 @@ export class LaneStore extends JobStore {
     this.newsTimer = undefined;
     const [row] = await this.query<{ claimed: string }>(
       'claim-lanes',
-      `select ${unflushed} as setting, eventing.claim_lanes(json_populate_record(null::eventing.lane_request, $1::text::json)) as claimed`,
+      `select ${skipDiskFlush} as setting, eventing.claim_lanes(json_populate_record(null::eventing.lane_request, $1::text::json)) as claimed`,
       [JSON.stringify(request)],
     );
     this.starts?.markSent(reports);

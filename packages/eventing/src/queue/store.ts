@@ -3,7 +3,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { batched, inChunks } from '../core/collections.js';
 import { nameOf, type Queryable } from '../core/database-client.js';
 import type { Failure, Message, Outcome } from '../core/ports.js';
-import { microsecondsOf, millisecondsOf, type Parameter, timeOf, unflushed } from '../postgres/sql.js';
+import { microsecondsOf, millisecondsOf, type Parameter, timeOf, skipDiskFlush } from '../postgres/sql.js';
 import { claimTag } from './claim-loop.js';
 import { Cursor } from './cursor.js';
 import { letterOf } from './dead-letters.js';
@@ -68,7 +68,10 @@ export interface JobRow extends ClaimedRow, StoredState {
   readonly group_key?: string;
 }
 
-/** The last row of a claim. `due` is when the next job is due, if that is soon. Both times are in microseconds since 1970. */
+/**
+ * After its jobs, every claim returns one more row, which has no key. `due` is when the next job is due, if that is soon. Both
+ * times are in microseconds since 1970.
+ */
 interface ClaimSummary {
   readonly due: number | string | null;
   readonly now: number | string;
@@ -77,7 +80,7 @@ interface ClaimSummary {
 /**
  * Claims, renews, completes and defers the jobs of one consumer in one table, through the functions in postgres/functions.
  * A job is completed after its handler has committed. If a claim or a completion is lost, the job runs again and the inbox
- * removes the duplicate, so these two statements do not wait for the disk (`unflushed`).
+ * removes the duplicate, so these two statements do not wait for the disk (`skipDiskFlush`).
  */
 export class JobStore {
   private readonly cursor = new Cursor();
@@ -111,14 +114,16 @@ export class JobStore {
     this.cursor.rewind();
     const claim = randomUUID();
     const began = Date.now();
+    // The fields of eventing.claim_request, in their order: claim, lease_ms, max_jobs, max_bytes, since and since_id.
+    const request = [claim, claimMs, limit, Math.floor(maxBytes), `${this.cursor.due}`, this.cursor.id];
     const rows = await this.query<JobRow>(
       'claim',
       `select ${claimTag} key, id, ${microsecondsOf('due')} as due, rounds, state, ${millisecondsOf('first_failed_at')} as failed,
-         was_claimed::integer, body, envelope, case when key is null then ${microsecondsOf('now()')} end as now
+         was_claimed::integer, body, envelope, case when key is null then ${microsecondsOf('now()')} end as now,
+         (select ${skipDiskFlush}) as setting
        from eventing.claim_${functions}(json_populate_record(null::eventing.reader, $1::text::json),
-         row($2::text::uuid, $3::integer, $4::integer, $5::integer, ${timeOf('$6')}, $7::text)::eventing.claim_request)
-       where (select ${unflushed}) is not null`,
-      [this.readerJson, claim, claimMs, limit, Math.floor(maxBytes), `${this.cursor.due}`, this.cursor.id],
+         row($2::text::uuid, $3::integer, $4::integer, $5::integer, ${timeOf('$6')}, $7::text)::eventing.claim_request)`,
+      [this.readerJson, ...request],
     );
     const summary = rows.pop() as ClaimSummary | undefined;
     const now = Number(summary?.now);
@@ -147,7 +152,7 @@ export class JobStore {
 
   /** Removes a job whose handler has succeeded, unless its claim was lost. */
   readonly complete = batched(async (jobs: readonly Job[]) => {
-    const text = `select count(*)::integer as finished, ${unflushed} as setting
+    const text = `select count(*)::integer as finished, ${skipDiskFlush} as setting
       from eventing.finish_${this.options.table.functions}($1::text,
         array(select job from json_populate_recordset(null::eventing.held_job, $2::text::json) job))`;
     await this.query('complete', text, [this.owner, toClaimsJson(jobs)]);

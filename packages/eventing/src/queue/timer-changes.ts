@@ -36,18 +36,36 @@ export const setTimer = async <Tx>(
 ): Promise<string | undefined> => {
   const { key, id, type, subject, metadata, inMs, keepsExisting = false, repeat } = timer;
   const data = JSON.stringify(timer.data);
+  // A timer of the default consumer has columns for its data and metadata. A named consumer's timer is stored as a whole message.
   const content =
     consumer === undefined
-      ? [data, JSON.stringify(metadata), null]
-      : [null, bodyOfTimer({ key, id, type, subject, data, metadata }), envelopeOfTimer(type, repeat)];
-  const times = [`${timer.due.getTime()}`, inMs === undefined ? null : `${inMs}`, `${offsetMs}`];
+      ? { data, attributes: JSON.stringify(metadata), envelope: null }
+      : {
+          data: null,
+          attributes: bodyOfTimer({ key, id, type, subject, data, metadata }),
+          envelope: envelopeOfTimer(type, repeat),
+        };
   const [row] = await writeIn<{ xid: string }, Tx>(database, tx, {
     name: 'set-timer',
     text: `select eventing.set_timer($1::text, $2::text, $3::text, $4::text::uuid, $5::text::float8, $6::text::float8, $7::text::float8,
                $8::text, $9::text, $10::text, $11::text, $12::text, $13::text::boolean)::text as written,
              pg_current_xact_id()::text as xid
            where ${isOpen}`,
-    values: [service, key, consumer ?? null, id, ...times, type, subject, ...content, `${keepsExisting}`],
+    values: [
+      service,
+      key,
+      consumer ?? null,
+      id,
+      `${timer.due.getTime()}`,
+      inMs === undefined ? null : `${inMs}`,
+      `${offsetMs}`,
+      type,
+      subject,
+      content.data,
+      content.attributes,
+      content.envelope,
+      `${keepsExisting}`,
+    ],
   });
   return row?.xid;
 };

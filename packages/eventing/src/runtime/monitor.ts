@@ -130,13 +130,17 @@ export class Monitor {
 
   /** During a broker outage, a count waits for the connection and outlasts its callers' deadlines. Later callers share it, so that counts do not pile up. */
   private countInQueue(consumer: RunningConsumer): Promise<number> {
-    const count = this.pendingCounts.get(consumer) ?? this.askBus(consumer).finally(() => this.pendingCounts.delete(consumer));
+    const count =
+      this.pendingCounts.get(consumer) ?? this.countAndNoteBacklog(consumer).finally(() => this.pendingCounts.delete(consumer));
     this.pendingCounts.set(consumer, count);
     return count;
   }
 
-  /** A shrinking queue is not a backlog, because another instance is reading it. */
-  private async askBus(consumer: RunningConsumer): Promise<number> {
+  /**
+   * Asks the bus for the length of a queue, and tells the watchdog of a backlog. A shrinking queue is no backlog, because another
+   * instance is reading it.
+   */
+  private async countAndNoteBacklog(consumer: RunningConsumer): Promise<number> {
     const count = (await consumer.bus?.waiting(consumer.definition.name)) ?? 0;
     const isBacklog = count > 0 && count >= (this.lastInQueue.get(consumer) ?? 0);
     consumer.engine.watchdog.sawBacklog('queue', isBacklog ? 0 : undefined);

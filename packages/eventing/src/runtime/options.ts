@@ -116,8 +116,8 @@ export const checkOptions = <Tx>(options: EventingOptions<Tx, EventSchemas | und
   if (options.strict && !options.events) throw new InvalidValue('strict: needs the option events');
   if (brokerUrlsOf(options)?.some((url) => options.tls && !/^amqps:/i.test(url)))
     throw new InvalidValue('tls: needs a broker URL that begins with amqps://');
-  for (const [name, queue] of Object.entries(options.subscribers ?? {}))
-    if ('patterns' in queue) checkExchange(`subscribers.${name}.exchange`, options, queue);
+  for (const queue of listSubscribers(options.subscribers))
+    checkExchange(`subscribers.${queue.consumer}.exchange`, options, queue);
   return reported;
 };
 
@@ -187,16 +187,23 @@ const checkExchange = (option: string, options: BrokerOption, { exchange }: { re
     throw new InvalidValue(`${option}: needs RabbitMQ, and broker is 'postgres'`);
 };
 
+type Subscriber = Exclude<Subscribers[string], readonly string[]> & { readonly consumer: string };
+
+/** A subscriber is given as a list of patterns, or as an object with `patterns`. This returns each one as an object. */
+export const listSubscribers = (subscribers: Subscribers = {}): readonly Subscriber[] =>
+  Object.entries(subscribers).map(([consumer, queue]) => ({ consumer, ...('patterns' in queue ? queue : { patterns: queue }) }));
+
 /** Adds the queues of subscribers. Throws InvalidValue for a bad one. */
 export const withSubscribers = (topology: Topology, subscribers: Subscribers = {}): Topology => {
   subscriberQueues('subscribers', subscribers);
   const services = new Map(Object.entries(topology.services));
   const ordered = [...(topology.ordered ?? [])];
   const exchanges = new Map(Object.entries(topology.exchanges ?? {}));
-  for (const [name, queue] of Object.entries(subscribers)) {
-    if ('patterns' in queue && queue.exchange !== undefined) exchanges.set(name, queue.exchange);
-    services.set(name, [...(services.get(name) ?? []), ...('patterns' in queue ? queue.patterns : queue)]);
-    if ('patterns' in queue && queue.ordered) ordered.push(name);
+  for (const queue of listSubscribers(subscribers)) {
+    const { consumer, patterns, exchange } = queue;
+    if (exchange !== undefined) exchanges.set(consumer, exchange);
+    services.set(consumer, [...(services.get(consumer) ?? []), ...patterns]);
+    if (queue.ordered) ordered.push(consumer);
   }
   return { ...topology, services: Object.fromEntries(services), ordered, exchanges: Object.fromEntries(exchanges) };
 };

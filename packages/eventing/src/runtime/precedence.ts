@@ -1,8 +1,11 @@
-// A guest is an instance of a shop's service that runs inside another application. Without a broker, an event reaches only the process that
-// publishes it, so if a guest won the lease beside the running shop, the shop's events would go to nobody. Each instance therefore states its
-// reach, and a guest leaves publishing to an instance that reaches further. It also leaves the stored retries and timers, because it may lack
-// the shop's extensions and settings. The reach is stored in the JSON column `schedules`, under a key that no consumer can have as its name, because
-// adding a column would lock the table during an update.
+// A guest is an instance of a shop's service that runs inside another application. Without a broker, an event reaches only the
+// process that publishes it. So if a guest took over publishing while the shop is running, the shop's events would go to nobody.
+//
+// Each instance therefore states its reach, and a guest leaves publishing to an instance that reaches further. The guest also
+// leaves the stored retries and timers to that instance, because it may lack the shop's extensions and settings.
+//
+// The reach is stored in the JSON column `schedules` of eventing.instances, because adding a column would lock that table during
+// an update. Its key cannot be the name of a consumer.
 import type { ServiceLog } from '../outbox/log.js';
 import { isAlive } from '../postgres/instances.js';
 
@@ -26,7 +29,7 @@ const absenceMs = 5 * 60_000;
 
 export const describeReach = (reach: Reach | undefined): object => (reach ? { [key]: reach } : {});
 
-/** Decides whether this instance may publish. Only a guest has to ask the database; all other instances may always publish. */
+/** Knows whether this instance must leave its work to another. Only a guest ever does, so no other instance asks the database. */
 export class Precedence {
   /** By the clock of `performance.now()`. */
   private yieldsUntil = -Infinity;
@@ -36,13 +39,14 @@ export class Precedence {
     private readonly options: PrecedenceOptions | undefined,
   ) {}
 
-  /** As of the last call of `mayPublish`. */
+  /** As of the last `refresh`. */
   get isYielding(): boolean {
     return performance.now() < this.yieldsUntil;
   }
 
-  readonly mayPublish = async (): Promise<boolean> => {
-    if (!this.options?.isGuest || this.options.reach.hasBroker) return true;
+  /** Looks for an instance that reaches further. If there is one, this instance yields for the next five minutes. */
+  async refresh(): Promise<void> {
+    if (!this.options?.isGuest || this.options.reach.hasBroker) return;
     const { reach, onYield } = this.options;
     const further = await this.log.database.query({
       name: 'find-further-reach',
@@ -51,9 +55,8 @@ export class Precedence {
                and ((schedules -> '${key}' ->> 'hasBroker')::boolean or (schedules -> '${key}' ->> 'services')::integer > $2::text::integer)`,
       values: [this.log.service, String(reach.services)],
     });
-    if (further.length === 0) return !this.isYielding;
+    if (further.length === 0) return;
     if (!this.isYielding) onYield();
     this.yieldsUntil = performance.now() + absenceMs;
-    return false;
-  };
+  }
 }

@@ -18,7 +18,8 @@ const maxMessageLength = 2_000;
 export class ProblemReporter {
   /** All times are by the clock of `performance.now()`. */
   private healthyAt = 0;
-  private stored = { codes: '', at: 0 };
+  /** The codes that the row has, and when they were written. `codes` is undefined after a failed write. */
+  private stored: { readonly codes: string | undefined; readonly at: number } = { codes: '', at: 0 };
   private timer: NodeJS.Timeout | undefined;
   private isChecking = false;
 
@@ -37,26 +38,27 @@ export class ProblemReporter {
   }
 
   private async check(): Promise<void> {
-    if (this.isChecking || !this.isOutdated()) return;
+    if (this.isChecking) return;
+    // `problems` asks no server, so a healthy instance sends no statement.
+    const codes = codesOf(this.monitor.problems());
+    if (codes === '') this.healthyAt = performance.now();
+    if (!this.isOutdated(codes)) return;
     this.isChecking = true;
     try {
       await this.monitor.lookForBacklog();
       await this.store(this.monitor.problems());
     } catch {
       // The heartbeat reports that the database is unavailable. The next attempt waits, so that an outage gets few statements.
-      this.stored = { codes: 'unknown', at: performance.now() };
+      this.stored = { codes: undefined, at: performance.now() };
     } finally {
       this.isChecking = false;
     }
   }
 
-  /** Asks no server, so that a healthy instance sends no statement. */
-  private isOutdated(): boolean {
+  private isOutdated(codes: string): boolean {
     const now = performance.now();
-    const codes = codesOf(this.monitor.problems());
-    if (codes === '') this.healthyAt = now;
     const isOld = now - this.stored.at >= milliseconds.refresh;
-    if (this.stored.codes === 'unknown') return isOld;
+    if (this.stored.codes === undefined) return isOld;
     if (this.stored.codes === '') return now - this.healthyAt >= milliseconds.grace;
     return isOld || codes !== this.stored.codes;
   }

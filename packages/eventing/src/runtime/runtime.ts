@@ -133,9 +133,10 @@ export class Runtime {
   /** Stores the settings of features, and lists the consumers for operators. */
   async register(): Promise<void> {
     const { database, service } = this.options.log;
-    const mayPublish = await this.precedence.mayPublish();
+    await this.precedence.refresh();
+    const { isYielding } = this.precedence;
     await Promise.all(this.parts.map(async (part) => part.register?.()));
-    if (mayPublish) await storeSettings(database, service, settingsOf(this.options));
+    if (!isYielding) await storeSettings(database, service, settingsOf(this.options));
   }
 
   /** Subscribes the consumers to the bus. */
@@ -261,8 +262,12 @@ const createWakeups = (options: RuntimeOptions, onWakeup: WakeupsOptions['onWake
   return wakeups;
 };
 
-const createRelay = (options: RuntimeOptions, { mayPublish }: Precedence, wakeups: Wakeups | undefined): Relay => {
+const createRelay = (options: RuntimeOptions, precedence: Precedence, wakeups: Wakeups | undefined): Relay => {
   const { log, bus, tables } = options;
+  const mayPublish = async (): Promise<boolean> => {
+    await precedence.refresh();
+    return !precedence.isYielding;
+  };
   return new Relay({ log, bus, tables, mayPublish, onLead: () => wakeups?.listen('log'), onError: errorsOf(options, 'relay') });
 };
 
@@ -302,7 +307,8 @@ const createPresence = (options: RuntimeOptions, service: ServiceParts, preceden
     ...options.presence,
     reach: options.precedence?.reach,
     onHeartbeat: async () => {
-      if (await precedence.mayPublish()) await refreshSettings(log.database, instanceId, settingsOf(options));
+      await precedence.refresh();
+      if (!precedence.isYielding) await refreshSettings(log.database, instanceId, settingsOf(options));
       await Promise.all(parts.map(async (part) => part.onHeartbeat?.()));
     },
     onError: errorsOf(options, 'samples'),

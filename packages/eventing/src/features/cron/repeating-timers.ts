@@ -15,7 +15,10 @@ import { checkTimes, planOf, timesOf } from './planned-times.js';
 type Repeat = NonNullable<Envelope['repeat']>;
 
 /** Returns the first run of a repeating timer, and its planned times. Throws InvalidValue for an invalid `cron`. */
-export const firstRunOf = ({ cron, ...timer }: NewRepeatingTimer, now: Date): readonly [NewTimer, Repeat] => {
+export const firstRunOf = (
+  { cron, ...timer }: NewRepeatingTimer,
+  now: Date,
+): { readonly first: NewTimer; readonly repeat: Repeat } => {
   const { at, inMs, consumer } = timer as Partial<Record<keyof NewTimer, unknown>>;
   if (at !== undefined || inMs !== undefined) throw new InvalidValue('cron: give only one of at, inMs and cron');
   if (consumer === undefined) throw new InvalidValue('consumer: a timer with cron needs a named consumer');
@@ -27,7 +30,7 @@ export const firstRunOf = ({ cron, ...timer }: NewRepeatingTimer, now: Date): re
   } catch (error) {
     throw new InvalidValue(`cron.${(error as Error).message}`, { cause: error });
   }
-  return [{ ...timer, at: new Date(timesOf(repeat)(now.getTime())) }, repeat];
+  return { first: { ...timer, at: new Date(timesOf(repeat)(now.getTime())) }, repeat };
 };
 
 /** A repeating timer is an ordinary timer, whose row is replaced by its next run when a run has ended. */

@@ -94,7 +94,7 @@ export const planRuns = async (
                select name, plan.runs, plan.next from json_to_recordset($2::text::json) as plan (name text, version text, runs float8[], next float8)
                join eventing.schedules using (name) where consumer = $1::text and schedules.xmin::text = version for update of schedules skip locked)
              update eventing.schedules
-             set runs = array(select to_timestamp(time / 1000) from unnest(plan.runs) time order by 1), next_run = to_timestamp(plan.next / 1000)
+             set runs = array(select to_timestamp(time / 1000) from unnest(plan.runs) time order by time), next_run = to_timestamp(plan.next / 1000)
              from plan where consumer = $1::text and schedules.name = plan.name`,
       values: [consumer, JSON.stringify(plans)],
     });

@@ -63,7 +63,9 @@ export const noticesWorkOf = <Tx>({ consumer, handler, shared, inbox, decode }: 
         handler(copy, tx, { signal, reason: notice.reason, error: withoutErrorName(notice.error) });
       const invoker = new HandlerInvoker(consumer, { ...shared, types: new EventTypes(undefined) });
       invoker.handlers.push({ pattern: '#', bindings: [], handle: handle as Handler['handle'] });
-      await inbox.perHandler.once(attempt, event, [` dead letter ${notice.id}`], (tx) => invoker.call(attempt, [event], { tx }));
+      await inbox.perHandler.once(attempt, event, [` dead letter ${notice.id}`], (tx) =>
+        invoker.callWithTransaction(attempt, [event], tx),
+      );
       return undefined;
     },
   };

@@ -97,9 +97,14 @@ export interface StoredJob {
   } | null;
 }
 
-// The console runs this on schemas of 0.3.0 too, so it is no function. `offset 0` and `coalesce` keep the planner on the indexes of the event's id.
-// The row of a failed job stays until its dead letter is stored, or while the dead letter holds its subject. A copy that was redriven or published
-// again has no earlier failure. The last condition lowers the planner's estimate, which would otherwise turn on JIT.
+// This is no stored function, because the console also runs it on schemas of 0.3.0.
+//
+// A failed job can still have a row in the queue: until its dead letter is stored, or while the dead letter holds its subject.
+// That row first failed before the job ended, and is ignored. A copy that was redriven or published again has no such failure, so
+// it counts as queued.
+//
+// Three parts only steer the planner. `offset 0` and `coalesce` keep it on the indexes of the event's id, and `place * 0 = 0`
+// lowers its estimate, which would otherwise turn on JIT.
 const readStatement = `
   select json_build_object(
       'isConsumerKnown', known.consumer is not null or exists (select from eventing.queues where consumer = job.consumer offset 0),
@@ -111,8 +116,8 @@ const readStatement = `
           (select coalesce(claimed_until > now(), false) as is_running, error, postponed, first_failed_at from eventing.jobs
            where event_id = job.event_id and source is not null and coalesce(source = job.source and consumer = job.consumer, false) limit 100)
           union all
-          (select is_first and claim is not null and due > now(), case when is_first then error end, case when is_first then postponed end,
-             case when is_first then first_failed_at end
+          (select is_first and claim is not null and due > now() as is_running, case when is_first then error end as error,
+             case when is_first then postponed end as postponed, case when is_first then first_failed_at end as first_failed_at
            from eventing.held_events, lateral (
              select *, position = head as is_first from eventing.held_subjects where id = subject_id offset 0) held
            where event_id = job.event_id and held.source = job.source and held.consumer = job.consumer limit 100)) copy
@@ -164,8 +169,11 @@ export const statusOf = ({ consumer }: JobKey, { isUntracked, ended, queued }: S
 export const hasEnded = (status: JobStatus | undefined): boolean =>
   status !== undefined && status.state !== 'waiting' && status.state !== 'running';
 
-/** SQL: tells `record_jobs` in tracked-jobs.sql that this transaction cancels the job. Jobs share these locks, so that there are never many. */
-const markAsCancelling = `pg_advisory_xact_lock_shared(1868000011, hashtext($1::text || ' ' || $3::text) & 1023) is not null`;
+/**
+ * SQL: a condition that is always true. It takes a shared lock, which tells `record_jobs` in tracked-jobs.sql that this
+ * transaction is cancelling the job. All jobs map to 1,024 locks, so that cancelling many jobs cannot exhaust the server's locks.
+ */
+const afterMarkingAsCancelling = `pg_advisory_xact_lock_shared(1868000011, hashtext($1::text || ' ' || $3::text) & 1023) is not null`;
 
 /** Records a job as cancelled in the caller's transaction. Resolves with false if the job has ended otherwise. */
 export const cancelJobIn = async <Tx>(client: Pick<DatabaseClient<Tx>, 'queryIn'>, tx: Tx, job: JobKey): Promise<boolean> => {
@@ -178,7 +186,7 @@ export const cancelJobIn = async <Tx>(client: Pick<DatabaseClient<Tx>, 'queryIn'
     text: `with cancelled as (
              insert into eventing.job_results as known (consumer, source, event_id, state, is_new_cancellation)
              select $1::text, $2::text, $3::text, 'cancelled', true
-             where ${isOpen} and ${markAsCancelling}
+             where ${isOpen} and ${afterMarkingAsCancelling}
                and not exists (select from eventing.inbox where service = $1::text and source = $2::text and id = $3::text)
              on conflict (event_id, source, consumer) do update
              set state = 'cancelled', is_new_cancellation = true, attempt = 0, error = null, subject = null, extensions = null, ended_at = now()

@@ -2,7 +2,15 @@ import { throughOutage } from '../../consumers/without-transaction.js';
 import { pausedFor, Signal } from '../../core/background.js';
 import { batched } from '../../core/collections.js';
 import type { LastStep } from '../../core/combined-commits.js';
-import { CommitRefused, nameOf, type Queryable, sqlStateOf, throwOutage, throwUnrecorded } from '../../core/database-client.js';
+import {
+  CommitRefused,
+  nameOf,
+  type Queryable,
+  runWithoutRows,
+  sqlStateOf,
+  throwOutage,
+  throwUnrecorded,
+} from '../../core/database-client.js';
 import { contextOf, type OnError } from '../../core/errors.js';
 import { type CloudEvent, scheduleSource, timerSource } from '../../core/event.js';
 import { extensionsOf } from '../../core/extensions.js';
@@ -10,7 +18,7 @@ import type { Failure, Message } from '../../core/ports.js';
 import type { Attempt } from '../../engine/attempt.js';
 import type { Work } from '../../engine/tasks.js';
 import { leaveHandlerRole } from '../../postgres/roles.js';
-import { isUnclaimed, storable, unflushed } from '../../postgres/sql.js';
+import { isUnclaimed, skipDiskFlush, storable } from '../../postgres/sql.js';
 import { errorTextOf } from '../../queue/stored-messages.js';
 
 /** The reason of a handler's `signal`, and the error that rolls its transaction back. */
@@ -64,7 +72,7 @@ export class Tracker {
     const endings = events.filter(isJob).map((event) => ({ event, attempt: attempt.numberOf(event), result }));
     const record = {
       name: 'record-handled-jobs',
-      text: 'select 1 as never where not eventing.record_handled_jobs($1::text, $2::text, $3::text::json)',
+      text: runWithoutRows('eventing.record_handled_jobs($1::text, $2::text, $3::text::json)'),
       values: [consumer, hasTransaction ? 'done' : 'committed', encodeEndings(endings)],
     };
     return { statements: [leaveHandlerRole(role), record], explain };
@@ -99,8 +107,11 @@ export class Tracker {
     const report = (error: unknown): void => {
       if (!stopping.aborted) onError(error, { part: 'consumer', consumer });
     };
-    for (await pausedFor(pollMs, stopping); !stopping.aborted; await pausedFor(pollMs, stopping))
+    await pausedFor(pollMs, stopping);
+    while (!stopping.aborted) {
       await this.followCancellations().catch(report);
+      await pausedFor(pollMs, stopping);
+    }
     while (this.running.size > 0) {
       await this.abortCancelled().catch(report);
       await this.idle.wait(pollMs);
@@ -163,7 +174,7 @@ export class Tracker {
     const result = this.resultOf(attempt);
     const isSkipped = attempt.begunAt === undefined;
     const endings = events.map((event) => ({ event, attempt: attempt.numberOf(event), result, isSkipped }));
-    await throughOutage(attempt, () => this.record('done', endings, unflushed).catch(throwUnrecorded));
+    await throughOutage(attempt, () => this.record('done', endings, { waitsForDisk: false }).catch(throwUnrecorded));
     return undefined;
   }
 
@@ -186,9 +197,10 @@ export class Tracker {
     return events.map((_, index) => cancelled.has(index));
   });
 
-  /** Resolves with 'recorded', or with the final state that a job already has. `setting` is SQL that runs with the statement. */
-  private async record(state: string, endings: readonly Ending[], setting = `''`): Promise<string | undefined> {
+  /** Resolves with 'recorded', or with the final state that a job already has. */
+  private async record(state: string, endings: readonly Ending[], { waitsForDisk = true } = {}): Promise<string | undefined> {
     const { database, consumer } = this.options;
+    const setting = waitsForDisk ? `''` : skipDiskFlush;
     const text = `select eventing.record_jobs($1::text, $2::text, $3::text::json) as outcome, ${setting} as setting`;
     const statement = { name: nameOf('record-jobs', text), text, values: [consumer, state, encodeEndings(endings)] };
     const [row] = await database.query<{ outcome: string }>(statement);

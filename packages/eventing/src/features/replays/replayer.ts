@@ -3,7 +3,7 @@ import { pauseBefore, pausedFor } from '../../core/background.js';
 import { messageOf } from '../../core/database-client.js';
 import { RefusedEvent } from '../../core/ports.js';
 import { InvalidValue } from '../../core/validation.js';
-import { ConfirmedPrefix } from '../../outbox/log-publisher.js';
+import { ConfirmedPrefix, confirmsWhenHandled } from '../../outbox/log-publisher.js';
 import { countUnread } from '../../outbox/log.js';
 import { readStoredRelay } from '../../outbox/relay-checkpoint.js';
 import type { Parameter } from '../../postgres/sql.js';
@@ -162,7 +162,7 @@ class RunningReplay {
       await this.save();
       this.throwIfStopped();
       const confirms = this.send(route, page);
-      if (!('confirmsWhenHandled' in bus)) await confirms;
+      if (!confirmsWhenHandled(bus)) await confirms;
       this.throwIfStopped();
       const { length } = page.entries;
       if (length === 0) continue;

@@ -80,7 +80,10 @@ const read = async (tx: Queryable, { consumer, subject }: SagaKey, text: string)
 export const lockSaga = (tx: Queryable, key: SagaKey): Promise<SagaRow | undefined> =>
   read(tx, key, `select ${columns} from eventing.sagas where ${isSaga} for update`);
 
-/** If another transaction is inserting the same row, this waits for it and then locks that row. */
+/**
+ * Locks the row of a saga, and inserts it first if it is missing. The update changes no value. It is there to lock and return an
+ * existing row in the same round trip, even one that another transaction is inserting at this moment.
+ */
 export const lockOrInsertSaga = (tx: Queryable, key: SagaKey): Promise<SagaRow | undefined> =>
   read(
     tx,
@@ -110,6 +113,7 @@ export const saveSaga = (tx: Queryable, row: SagaRow, change: SagaChange): Promi
       type: storable(step.cause.type),
       eventId: storable(step.cause.id),
     });
+    // `history - (-50)` removes the 50th entry from the end, if there is one, so the list never grows beyond 50.
     sets.push(`step = ${text(step.name)}`, `history = (history - (-${historyLength})) || ${text(entry)}::jsonb`);
     if (row.step === notStarted) sets.push(`started_at = ${now}`);
     if (isEnd(step.name)) sets.push(`ended_at = ${now}`);

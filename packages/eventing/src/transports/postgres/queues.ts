@@ -26,8 +26,9 @@ interface Binding {
 }
 
 /**
- * Creates the queues that are missing, and adds patterns. It never removes a pattern, so an old instance cannot unsubscribe a new type. A queue is
- * ordered while any live instance declares it so. An instance of 0.2.0 does not say, so it leaves the queue as it is.
+ * Creates the missing queues, and adds patterns to the others. It never removes a pattern, so an old instance cannot unsubscribe
+ * a new type. A queue stays ordered while any live instance declares it so. An instance of 0.2.0 does not store whether its
+ * consumers are ordered, so an ordered queue also stays ordered while such an instance runs.
  */
 export const bindQueues = async (
   database: Queryable,
@@ -51,22 +52,34 @@ export const bindQueues = async (
   });
 };
 
-/** Stores whether these consumers read from RabbitMQ, unless that is undefined. Resolves with the id of each one's queue. */
+/** SQL: the row belongs to one of the consumers in the JSON list $1. */
+const isListed = 'consumer in (select json_array_elements_text($1::text::json))';
+const selectQueueIds = `select consumer, id::text as id from eventing.queues where ${isListed}`;
+
+type QueueId = Pick<Queue, 'consumer' | 'id'>;
+
+const idsByConsumer = (rows: readonly QueueId[]): ReadonlyMap<string, string> =>
+  new Map(rows.map(({ consumer, id }) => [consumer, id]));
+
+/** The id of each consumer's queue. */
+export const readQueueIds = async (database: Queryable, consumers: readonly string[]): Promise<ReadonlyMap<string, string>> =>
+  idsByConsumer(await database.query<QueueId>({ text: selectQueueIds, values: [JSON.stringify(consumers)] }));
+
+/** Stores whether these consumers read from RabbitMQ. Resolves like `readQueueIds`. */
 export const markQueues = async (
   database: Queryable,
   consumers: readonly string[],
-  hasBroker: boolean | undefined,
+  hasBroker: boolean,
 ): Promise<ReadonlyMap<string, string>> => {
-  const isOwn = 'consumer in (select json_array_elements_text($1::text::json))';
-  const rows = await database.query<Pick<Queue, 'consumer' | 'id'>>({
+  const rows = await database.query<QueueId>({
     text: `with marked as (
-             update eventing.queues set has_broker = not has_broker, revision = gen_random_uuid()
-             where has_broker <> ${hasBroker ?? 'null'} and id in (
-               select id from eventing.queues where ${isOwn} and has_broker <> ${hasBroker ?? 'null'} order by consumer for no key update))
-           select consumer, id::text as id from eventing.queues where ${isOwn}`,
+             update eventing.queues set has_broker = ${hasBroker}, revision = gen_random_uuid()
+             where has_broker <> ${hasBroker} and id in (
+               select id from eventing.queues where ${isListed} and has_broker <> ${hasBroker} order by consumer for no key update))
+           ${selectQueueIds}`,
     values: [JSON.stringify(consumers)],
   });
-  return new Map(rows.map(({ consumer, id }) => [consumer, id]));
+  return idsByConsumer(rows);
 };
 
 /** SQL: a text that changes with every change of a namespace's queues. */
@@ -74,7 +87,7 @@ export const revisionOfQueues = (namespace: string, parameter: Parameter): strin
   `(select coalesce(md5(string_agg(revision::text, '' order by revision)), '') from eventing.queues
     where namespace = ${parameter(namespace)}::text)`;
 
-/** By default those of all namespaces. */
+/** Reads the queues of one namespace, or of all. */
 export const readQueues = async (
   database: Queryable,
   namespace?: string,
