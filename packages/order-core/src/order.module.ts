@@ -1,15 +1,16 @@
 import { catalog } from '@ordermill/contracts';
 import { Database, defineInternalEvents, PostgresUnitOfWork, projectionOf } from '@ordermill/eventing/event-sourcing';
 import { Clock, IdGenerator, Warnings } from '@ordermill/kernel';
-import { defineService, ReplacedBindings, together } from '@ordermill/service-kit';
+import { defineService, together } from '@ordermill/service-kit';
+import { LiveUpdates } from './adapters/http/live/live-updates.js';
 import { orderRoutes } from './adapters/http/routes.js';
-import { ForwardedTimeline, LiveUpdates, WithSafeguards } from './adapters/legacy/released-adapters.js';
-import { checkSafeguards } from './adapters/legacy/safeguards.js';
+import { withReleasedClasses } from './adapters/legacy/released-classes.js';
 import { approvalCatalog, approvalSubscriptions } from './adapters/messaging/approvals.js';
 import { orderSubscriptions } from './adapters/messaging/subscriptions.js';
 import { orderTimers } from './adapters/messaging/timers.js';
 import { GuardedOrderPolicy } from './adapters/policy/guarded-order-policy.js';
 import { PostgresApprovalAnswers } from './adapters/postgres/approval-answers.js';
+import { PostgresOrderChanges } from './adapters/postgres/changes/order-changes.js';
 import { migrations } from './adapters/postgres/migrations/index.js';
 import { internalEventData, PostgresNotes } from './adapters/postgres/notes.js';
 import { otherStreams } from './adapters/postgres/operations.js';
@@ -19,14 +20,16 @@ import { orderStreams } from './adapters/postgres/order-view.js';
 import { PostgresPaymentSummaries } from './adapters/postgres/payment-summaries.js';
 import { OrderKeys, WrittenOrderKeys } from './adapters/postgres/search/order-keys.js';
 import { PostgresTimeline } from './adapters/postgres/timeline.js';
+import { CancelOrder } from './application/cancel-order.js';
 import { FollowApproval } from './application/follow-approval.js';
 import { FollowDispute } from './application/follow-dispute.js';
 import { FollowPayment } from './application/follow-payment.js';
 import { FollowVoucher } from './application/follow-voucher.js';
-import { AdvanceOrder } from './application/legacy/advance-order.js';
+import { FulfilOrder } from './application/fulfil-order.js';
 import { ShipOrderAfterLostDisputes } from './application/legacy/lost-disputes.js';
-import { CancelOrder, FulfilOrder, ManageOrder, PlaceOrder } from './application/legacy/use-cases.js';
+import { ManageOrder } from './application/manage-order.js';
 import { OrderSteps } from './application/order-steps.js';
+import { PlaceOrder } from './application/place-order.js';
 import { ApprovalAnswers, Notes, PaymentSummaries, Timeline, TimelineRecorder } from './application/ports/history.js';
 import { OrderPolicy } from './application/ports/order-policy.js';
 import { OrderQueries, OrderRepository } from './application/ports/repositories.js';
@@ -35,7 +38,7 @@ import { ShipOrder } from './application/ship-order.js';
 import { Approvers, FulfilmentDelays, ShopRules } from './domain/rules.js';
 import { type OrderSettings, orderSettings } from './settings.js';
 
-export const orderModule = defineService<OrderSettings>({
+export const plainOrderModule = defineService<OrderSettings>({
   name: 'order',
   catalog: { ...catalog, ...defineInternalEvents('/order', internalEventData) },
   settings: orderSettings,
@@ -51,21 +54,19 @@ export const orderModule = defineService<OrderSettings>({
     value(Approvers, { names: settings.ORDER_APPROVALS ?? [] });
 
     // Ports and their adapters
-    provide(OrderRepository, WithSafeguards, PostgresOrderRepository, ShopRules, Approvers, PaymentSummaries, GuardedOrderPolicy);
+    provide(OrderRepository, PostgresOrderRepository, PostgresUnitOfWork, FulfilmentDelays, ShopRules);
     provide(OrderQueries, PostgresOrderQueries, Database, OrderKeys);
     provide(PaymentSummaries, PostgresPaymentSummaries, Database);
     provide(Notes, PostgresNotes, PostgresUnitOfWork);
-    provide(Timeline, ForwardedTimeline, PostgresTimeline);
-    provide(TimelineRecorder, ForwardedTimeline, PostgresTimeline);
+    provide(Timeline, PostgresTimeline, PostgresUnitOfWork);
+    provide(TimelineRecorder, PostgresTimeline, PostgresUnitOfWork);
     provide(ApprovalAnswers, PostgresApprovalAnswers, PostgresUnitOfWork);
     use(OrderPolicy);
     use(GuardedOrderPolicy, OrderPolicy, Warnings);
 
     // Use cases
     use(PlaceOrder, OrderRepository, IdGenerator, Clock, Approvers, GuardedOrderPolicy);
-    provide(ShipOrder, ShipOrderAfterLostDisputes, OrderRepository, Clock, ShopRules, PaymentSummaries);
-    use(AdvanceOrder, OrderRepository, Clock, ShopRules, PaymentSummaries);
-    use(FulfilOrder, AdvanceOrder);
+    use(FulfilOrder, ShipOrder);
     use(ManageOrder, OrderRepository, Notes, Clock, PaymentSummaries, GuardedOrderPolicy);
     use(CancelOrder, OrderRepository, Clock, ShopRules, PaymentSummaries, Warnings);
     use(ReadOrders, OrderQueries, Timeline, Notes, PaymentSummaries, Warnings);
@@ -74,31 +75,21 @@ export const orderModule = defineService<OrderSettings>({
     use(FollowVoucher, OrderSteps, CancelOrder);
     use(FollowApproval, OrderSteps, ApprovalAnswers);
     use(OrderSteps, OrderRepository, Clock);
+    // This subclass also keeps back the goods of an order that lost a dispute under an earlier release.
+    provide(ShipOrder, ShipOrderAfterLostDisputes, OrderRepository, Clock, ShopRules, PaymentSummaries);
 
     // Parts of the adapters
-    use(PostgresOrderRepository, PostgresUnitOfWork, FulfilmentDelays, ShopRules);
-    use(PostgresTimeline, PostgresUnitOfWork);
     use(OrderKeys, Database, PaymentSummaries);
-    use(LiveUpdates, PostgresUnitOfWork);
+    use(LiveUpdates, PostgresOrderChanges);
+    use(PostgresOrderChanges, PostgresUnitOfWork);
   },
 
-  adapters: (get) => {
-    checkSafeguards(get);
-    const replaced = get(ReplacedBindings);
-    return {
-      router: orderRoutes(get, {
-        placeOrder: get(PlaceOrder),
-        cancelOrder: get(CancelOrder),
-        fulfilOrder: get(FulfilOrder),
-        manageOrder: get(ManageOrder),
-        liveUpdates: get(LiveUpdates),
-        hasCustomPolicy: replaced.has(OrderPolicy) || replaced.has(PlaceOrder),
-      }),
-      handlers: { ...orderSubscriptions(get), ...approvalSubscriptions(get) },
-      timers: orderTimers(get),
-      background: together(get(LiveUpdates), get(OrderKeys)),
-    };
-  },
+  adapters: (get) => ({
+    router: orderRoutes(get),
+    handlers: { ...orderSubscriptions(get), ...approvalSubscriptions(get) },
+    timers: orderTimers(get),
+    background: together(get(LiveUpdates), get(OrderKeys)),
+  }),
 
   reader: {
     useCase: ReadOrders,
@@ -112,3 +103,6 @@ export const orderModule = defineService<OrderSettings>({
     },
   },
 });
+
+// The call keeps the subclasses and replacements of earlier releases working. A shop that replaces nothing behaves as the module above says.
+export const orderModule = withReleasedClasses(plainOrderModule);

@@ -9,6 +9,7 @@ import { PostgresOrderRepository } from '../../src/adapters/postgres/order-repos
 import { FollowDispute } from '../../src/application/follow-dispute.js';
 import { FollowPayment } from '../../src/application/follow-payment.js';
 import { FollowVoucher } from '../../src/application/follow-voucher.js';
+import { PlaceOrder as PlainPlaceOrder } from '../../src/application/place-order.js';
 import { TimelineRecorder } from '../../src/application/ports/history.js';
 import { holdReasonOf, pendingApprovalsOf } from '../../src/domain/holds.js';
 import * as exported from '../../src/index.js';
@@ -27,6 +28,7 @@ import {
   PostgresTimeline,
   ShopRules,
 } from '../../src/index.js';
+import { plainOrderModule } from '../../src/order.module.js';
 import { clock, failure, InMemoryOrders } from '../support/orders.js';
 
 const money = { userId: 'ada', amount: '20.00', currency: 'EUR' };
@@ -50,10 +52,10 @@ describe('The classes that the order core exports', () => {
   afterEach(() => sinon.restore());
   after(() => server.database.close());
 
-  const wireShop = (replace: (wiring: Wiring) => void = () => {}): Resolve => {
-    const settings = orderModule.settings.parse({ ORDER_APPROVALS: 'inventory,fraud', FULFILMENT: 'manual' });
+  const wireShop = (replace: (wiring: Wiring) => void = () => {}, module = orderModule): Resolve => {
+    const settings = module.settings.parse({ ORDER_APPROVALS: 'inventory,fraud', FULFILMENT: 'manual' });
     const wire = (wiring: Wiring): void => {
-      orderModule.wire(wiring, settings);
+      module.wire(wiring, settings);
       replace(wiring);
     };
     return wireService({ wire }, settings, server.unitOfWork, new InProcessEventBus(new InMemoryDeadLetterStore()));
@@ -65,6 +67,16 @@ describe('The classes that the order core exports', () => {
       expect(Object.getPrototypeOf(get<object>(type)), type.name).to.equal(type.prototype);
     const tokens = Object.values(exported).filter((value) => typeof value === 'function') as Token<unknown>[];
     expect(tokens.filter((token) => get(ReplacedBindings).has(token))).to.deep.equal([]);
+  });
+
+  it('place the same order as the plain classes that the module lists', async () => {
+    const withFixedTime = ({ value }: Wiring): void => value(Clock, clock);
+    const getPlain = wireShop(withFixedTime, plainOrderModule);
+    plainOrderModule.adapters(getPlain);
+    const plain = await getPlain(PlainPlaceOrder).execute(money);
+    const released = await wireShop(withFixedTime)(PlaceOrder).execute(money);
+    expect(pendingApprovalsOf(plain)).to.deep.equal(['fraud', 'inventory']);
+    expect(released).to.deep.equal({ ...plain, id: released.id });
   });
 
   it('are the instances that the routes call', async () => {

@@ -1,10 +1,19 @@
 import { backOfficeOperations, keyRoles, orderOperations, orderPolicyOperations, parcelOperations } from '@ordermill/contracts';
 import { invalidField } from '@ordermill/kernel';
-import { hasRole, isAdmin, mount, type OperationRequest, requireAnyRole, type Resolve, sendTable } from '@ordermill/service-kit';
-import type { CancelOrder } from '../../application/cancel-order.js';
-import type { FulfilOrder } from '../../application/fulfil-order.js';
-import type { ManageOrder } from '../../application/manage-order.js';
-import type { PlaceOrder } from '../../application/place-order.js';
+import {
+  hasRole,
+  isAdmin,
+  mount,
+  type OperationRequest,
+  ReplacedBindings,
+  requireAnyRole,
+  type Resolve,
+  sendTable,
+} from '@ordermill/service-kit';
+import { CancelOrder } from '../../application/cancel-order.js';
+import { FulfilOrder } from '../../application/fulfil-order.js';
+import { ManageOrder } from '../../application/manage-order.js';
+import { PlaceOrder } from '../../application/place-order.js';
 import { Notes, PaymentSummaries } from '../../application/ports/history.js';
 import { OrderPolicy } from '../../application/ports/order-policy.js';
 import { OrderQueries } from '../../application/ports/repositories.js';
@@ -13,28 +22,24 @@ import type { OrderRequest } from '../../application/requests.js';
 import { ShopRules } from '../../domain/rules.js';
 import { allPagesOf, orderTable } from './exports.js';
 import { LargeOrderPace } from './large-orders.js';
-import type { LiveUpdates } from './live/live-updates.js';
+import { LiveUpdates } from './live/live-updates.js';
 import { orderResponses, versionsIn } from './responses.js';
 
 const operations = { ...orderOperations, ...backOfficeOperations, ...parcelOperations, ...orderPolicyOperations };
 
-/** The module passes these in, because it binds the classes under their exported subclasses. */
-interface Dependencies {
-  readonly placeOrder: PlaceOrder;
-  readonly cancelOrder: CancelOrder;
-  readonly fulfilOrder: FulfilOrder;
-  readonly manageOrder: ManageOrder;
-  readonly liveUpdates: LiveUpdates;
-  readonly hasCustomPolicy: boolean;
-}
-
-export const orderRoutes = (get: Resolve, dependencies: Dependencies) => {
-  const { placeOrder, cancelOrder, fulfilOrder, manageOrder, liveUpdates, hasCustomPolicy } = dependencies;
+export const orderRoutes = (get: Resolve) => {
+  const placeOrder = get(PlaceOrder);
+  const cancelOrder = get(CancelOrder);
+  const fulfilOrder = get(FulfilOrder);
+  const manageOrder = get(ManageOrder);
+  const liveUpdates = get(LiveUpdates);
   const shopRules = get(ShopRules);
   const readOrders = get(ReadOrders);
   const orderQueries = get(OrderQueries);
   const payments = get(PaymentSummaries);
   const policy = get(OrderPolicy);
+  const replaced = get(ReplacedBindings);
+  const hasCustomPolicy = replaced.has(OrderPolicy) || replaced.has(PlaceOrder);
   const pace = new LargeOrderPace();
   const { answer, answerNew, answerList } = orderResponses(payments, get(Notes));
   return mount(operations, {

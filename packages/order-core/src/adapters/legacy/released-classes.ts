@@ -1,0 +1,89 @@
+// Programs written for earlier releases get, subclass and replace the classes that the package exports. This file binds those classes in place
+// of the plain ones that the module lists. The subclasses and wrappers only supply what such a program leaves out, so they change nothing for
+// a shop that replaces nothing.
+import { PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
+import { Clock } from '@ordermill/kernel';
+import { ReplacedBindings, type Resolve, type ServiceModule, type Token, type Wiring } from '@ordermill/service-kit';
+import { CancelOrder as PlainCancelOrder } from '../../application/cancel-order.js';
+import { FulfilOrder as PlainFulfilOrder } from '../../application/fulfil-order.js';
+import { AdvanceOrder } from '../../application/legacy/advance-order.js';
+import { CancelOrder, FulfilOrder, ManageOrder, PlaceOrder } from '../../application/legacy/use-cases.js';
+import { ManageOrder as PlainManageOrder } from '../../application/manage-order.js';
+import { PlaceOrder as PlainPlaceOrder } from '../../application/place-order.js';
+import { PaymentSummaries, Timeline, TimelineRecorder } from '../../application/ports/history.js';
+import { OrderRepository } from '../../application/ports/repositories.js';
+import { Approvers, ShopRules } from '../../domain/rules.js';
+import { LiveUpdates as PlainLiveUpdates } from '../http/live/live-updates.js';
+import { GuardedOrderPolicy } from '../policy/guarded-order-policy.js';
+import { ForwardedTimeline, LiveUpdates, WithSafeguards } from './released-adapters.js';
+import { checkSafeguards } from './safeguards.js';
+
+export const withReleasedClasses = <Settings>(module: ServiceModule<Settings>): ServiceModule<Settings> => ({
+  ...module,
+  wire: (wiring, settings) => {
+    module.wire({ use: useExported(wiring), provide: provideWrapped(wiring), value: wiring.value }, settings);
+  },
+  adapters: (get) => {
+    checkSafeguards(get);
+    return module.adapters(getExported(get));
+  },
+});
+
+const exportedSubclasses = new Map<Token<unknown>, Token<unknown>>([
+  [PlainPlaceOrder, PlaceOrder],
+  [PlainCancelOrder, CancelOrder],
+  [PlainManageOrder, ManageOrder],
+  [PlainFulfilOrder, FulfilOrder],
+  [PlainLiveUpdates, LiveUpdates],
+]);
+
+const toExported = <Class extends Token<unknown>>(type: Class): Class => (exportedSubclasses.get(type) ?? type) as Class;
+
+/** Wherever the module names a plain class, its exported subclass is bound or injected. Two subclasses have constructors of their own. */
+const useExported =
+  ({ use }: Wiring): Wiring['use'] =>
+  (type, ...tokens) => {
+    switch (type as Token<unknown>) {
+      case PlainFulfilOrder:
+        use(AdvanceOrder, OrderRepository, Clock, ShopRules, PaymentSummaries);
+        use(FulfilOrder, AdvanceOrder);
+        break;
+      case PlainLiveUpdates:
+        use(LiveUpdates, PostgresUnitOfWork);
+        break;
+      default:
+        use(toExported(type), ...(tokens.map(toExported) as typeof tokens));
+    }
+  };
+
+/** Three ports get a wrapper around their adapter, which is then bound under its own class. */
+const provideWrapped =
+  ({ use, provide }: Wiring): Wiring['provide'] =>
+  (port, adapter, ...tokens) => {
+    // The compiler has checked the module's line already, but does not learn from a `case` which port it is for.
+    const wrapped = adapter as unknown as new (...parameters: unknown[]) => OrderRepository & Timeline & TimelineRecorder;
+    switch (port as Token<unknown>) {
+      // A team may construct a use case on `get(OrderRepository)` without binding anything, so every shop needs the safeguards.
+      case OrderRepository:
+        use(wrapped, ...tokens);
+        provide(OrderRepository, WithSafeguards, wrapped, ShopRules, Approvers, PaymentSummaries, GuardedOrderPolicy);
+        break;
+      case Timeline:
+        use(wrapped, ...tokens);
+        provide(Timeline, ForwardedTimeline, wrapped);
+        break;
+      // This port shares the adapter of `Timeline`.
+      case TimelineRecorder:
+        provide(TimelineRecorder, ForwardedTimeline, wrapped);
+        break;
+      default:
+        provide(port, adapter, ...(tokens.map(toExported) as typeof tokens));
+    }
+  };
+
+/** The routes ask for the plain classes, but a team replaces the exported ones. */
+const getExported = (get: Resolve): Resolve => {
+  const replaced: ReplacedBindings = { has: (token) => get(ReplacedBindings).has(toExported(token)) };
+  return <Instance>(token: Token<Instance>): Instance =>
+    (token as Token<unknown>) === ReplacedBindings ? (replaced as Instance) : get(toExported(token));
+};
