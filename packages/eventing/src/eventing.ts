@@ -168,8 +168,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   }
 
   /**
-   * Sets a timer that survives restarts. At the time `at`, or after `inMs` milliseconds, the handlers for its `type` run: the handlers of
-   * `consumer` if you name one, and otherwise those added with `eventing.on`. An existing timer with the same key is replaced,
+   * Sets a timer that survives restarts. When it is due, the handlers for its `type` run. A timer with the same key is replaced,
    * unless you pass `ifExists: 'keep'`. With `cron`, the timer repeats until you cancel or replace it.
    *
    * @example
@@ -196,13 +195,15 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   }
 
   /**
-   * Reads the state and the result of a job of a consumer with `trackJobs`. Resolves with undefined until the job has reached the consumer's
-   * queue, and after its record has expired. With `waitMs`, it waits up to that long for the job to end. It works without `start`.
+   * Reads a job's state and result, if its consumer has `trackJobs`. Resolves with undefined if the job has not reached the
+   * consumer's queue yet, or its record has expired. It works without `start`.
    *
    * @remarks
-   * Waiting calls share their polls, hold no connection, and outlast an outage of the database. An erased job is undefined. If
-   * this service publishes the id of a failed job again, the failure is forgotten at the commit, so `getJob` waits for the new
-   * run.
+   * - With `waitMs`, the call waits for the job to end. It holds no connection meanwhile, shares its polls with other waiting
+   *   calls, and keeps waiting through a database outage.
+   * - If this service publishes a failed job's id again, the failure is forgotten at the commit, so `getJob` waits for the new
+   *   run.
+   * - If the job was erased, the call resolves with undefined.
    *
    * @example
    * const job = await eventing.getJob({ consumer: 'convert', eventId: 'document-7', waitMs: 10_000 });
@@ -218,11 +219,12 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   }
 
   /**
-   * Cancels a job of a consumer with `trackJobs`, once `tx` has committed. A job that is waiting, or has not arrived yet, never runs. A running
-   * handler is aborted, and its transaction rolls back. Resolves with false if the job is already done or a dead letter.
+   * Cancels a job when `tx` commits, if its consumer has `trackJobs`. A job that has not started never runs. A running handler is
+   * aborted, and its transaction rolls back. Resolves with false if the job is already done or a dead letter.
    *
    * @remarks
-   * It resolves with true for an unknown id, and for a job that is already cancelled.
+   * If the id is unknown, the job may still arrive, so it is cancelled in advance and the call resolves with true. The call also
+   * resolves with true if the job was cancelled before.
    *
    * @example
    * await database.transaction((tx) => eventing.cancelJob(tx, { consumer: 'convert', eventId: 'document-7' }));
@@ -234,17 +236,16 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   }
 
   /**
-   * Deletes what this service has stored in PostgreSQL about the matching events, except the inbox records that prevent repeats. Jobs that
-   * have not begun never run. It skips unpublished events, running jobs and running sagas, so repeat the call until `remaining` is 0. It cannot
-   * delete messages in RabbitMQ.
+   * Deletes what this service has stored about the matching events, except inbox records and messages in RabbitMQ. Waiting jobs
+   * never run. Unpublished events, running jobs and running sagas are skipped, so repeat the call until `remaining` is 0.
    *
    * @remarks
-   * Prefetched jobs never run either, and a repeating timer stops repeating. Once `remaining` is 0, no job that was waiting or
-   * running stores the data again. The service's own consumers skip the messages in RabbitMQ of events that it has published and
-   * erased, even if you publish their ids again.
-   *
-   * Extensions are found only in CloudEvents JSON. The call reads whole tables in small steps, so it takes longer in a large
-   * database.
+   * - A job that an instance has prefetched never runs either, and a repeating timer stops repeating. Once `remaining` is 0, no
+   *   job that was waiting or running can store the data again.
+   * - An event that this service published may still be waiting in RabbitMQ when you erase it. This service's consumers skip it
+   *   when it arrives. They also skip a new event with the same id, so do not reuse the id.
+   * - If a stored message has your own format, its extensions cannot be read, so erase it by `subject`.
+   * - The call reads whole tables in small steps, so it takes longer in a large database.
    *
    * @example
    * const { remaining } = await eventing.erase({ extensions: { tenant: 'acme' } });
@@ -254,9 +255,9 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   }
 
   /**
-   * Adds a handler for an event type, or for a pattern such as `order.*`. The handler's writes through `tx`, the events that it publishes and the
-   * inbox record that marks the event as handled all commit together. If the handler throws, they are rolled back and the event is retried. The
-   * event becomes a dead letter after the last retry, or at once if the handler throws a `PermanentError`.
+   * Adds a handler for an event type, or for a pattern such as `order.*`. What the handler writes and publishes through `tx`
+   * commits together with the record that the event was handled. If the handler throws, the transaction rolls back and the event
+   * is retried. After the last retry or a `PermanentError`, the event becomes a dead letter.
    *
    * @example
    * eventing.on('invoice.paid', async (event, tx) => {
@@ -272,8 +273,8 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   }
 
   /**
-   * Sets the handler that is called when an event or a schedule's run of the default consumer has become a dead letter, whatever the reason. Its
-   * writes through `tx` take effect once for each dead letter. If it throws, it is retried after 1 and 10 seconds, and then every minute.
+   * Sets a handler for the default consumer's dead letters, including failed runs of schedules. Its writes through `tx` take
+   * effect once for each dead letter. If it throws, it is retried after 1 and 10 seconds, and then every minute.
    *
    * @example
    * eventing.onDeadLetter(async (event, tx, { error }) => {
@@ -286,18 +287,17 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   }
 
   /**
-   * Adds a handler that runs on a cron schedule, with a transaction and retries like a handler of `on`. Each planned time takes
-   * effect once across all instances, and the runs of one schedule never overlap. A run whose last retry fails becomes a dead
-   * letter, and the schedule continues.
+   * Adds a handler that runs on a cron schedule, with the same transaction and retries as in `on`. Each planned time takes effect
+   * once across all instances, and runs never overlap. If a run becomes a dead letter, the schedule continues.
    *
    * @remarks
-   * - An unknown time zone, or a pattern that is invalid or never matches, throws an `InvalidValue` at once.
-   * - A redriven run keeps its planned time and waits its turn.
-   * - The options of the newest running instance apply. If that instance goes away, as a withdrawn canary does, the next newest
-   *   takes over within 45 seconds. A changed pattern applies from the time of the change, or from the planned time of a run that
-   *   was overdue then.
-   * - A consumer with only schedules needs no RabbitMQ queue, and leaves its events and timers to instances that have handlers
-   *   for them.
+   * - If the time zone is unknown, or the pattern is invalid or never matches, the call throws an `InvalidValue`.
+   * - If you change the pattern, the next run follows the new pattern. If a run was already overdue, the new pattern also covers
+   *   the time since that run was due.
+   * - During a deploy, instances may have different options, and those of the newest instance apply. If that instance stops, for
+   *   example because you withdraw a canary, the next newest takes over within 45 seconds.
+   * - If an operator redrives a failed run, it keeps its planned time, and waits for the runs ahead of it.
+   * - If a consumer has only schedules, it needs no RabbitMQ queue. Its events and timers wait for instances that have handlers.
    *
    * @example
    * eventing.cron('purge-drafts', { pattern: '0 3 * * *', timeZone: 'Europe/Berlin' }, async (event, tx) => {
@@ -310,8 +310,9 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   }
 
   /**
-   * Adds middleware that wraps every attempt to handle an event, a batch, a timer or a schedule, in all consumers. It runs inside the handler's
-   * transaction and counts towards `timeoutMs`. Middleware runs in the order in which it was added, whether to the service or to a consumer.
+   * Adds middleware that wraps every attempt in all consumers, including timers and schedules. It runs inside the handler's
+   * transaction and counts towards `timeoutMs`. All middleware, including that of a consumer, runs in the order in which it was
+   * added.
    *
    * @example
    * eventing.use(async ({ consumer, events, attempt }, next) => {
@@ -406,8 +407,10 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
 
   /**
    * Waits for the running handlers, and closes the connections that `start` opened. Your own database client stays open. Handlers
-   * that are still running after `timeoutMs` are aborted, and their events are delivered again without using up an attempt. A
-   * second call during a stop resolves together with the first.
+   * that outlast `timeoutMs` are aborted, and their events are delivered again without using up an attempt.
+   *
+   * @remarks
+   * If you call it again during a stop, both calls resolve together.
    *
    * @example
    * process.once('SIGTERM', async () => {
@@ -416,19 +419,20 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
    * });
    */
   stop(options?: StopOptions): Promise<void>;
-  /** Other arguments are ignored, such as the name of the signal in `process.on('SIGTERM', eventing.stop.bind(eventing))`. */
+  /** Other arguments are ignored, so you can pass `stop` as a signal listener if you bind it. */
   stop(ignored: string | number | boolean | Error | Event | null | undefined): Promise<void>;
   async stop(options?: unknown): Promise<void> {
     await this.lifecycle.stop(stopTimeoutOf(options));
   }
 
   /**
-   * Pauses a consumer, including its timers and schedules. Without a name, it pauses the default consumer. Handlers that are
-   * already running finish. The pause is stored in the database, so it reaches all instances within 2 seconds and survives
-   * restarts. It replaces any earlier pause, and works without `start`.
+   * Pauses a consumer, including its timers and schedules. Without a name, it pauses the default consumer. Running handlers
+   * finish. The pause reaches all instances within 2 seconds, survives restarts, and replaces any earlier pause. It works without
+   * `start`.
    *
    * @remarks
-   * The pause applies at once in this process. An unknown name throws an `InvalidValue`.
+   * In this process, the pause applies at once. If no instance has ever had the consumer, the call rejects with an
+   * `InvalidValue`.
    *
    * @example
    * await eventing.pause('mail', { forMs: 30 * 60_000 });
@@ -449,18 +453,20 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   }
 
   /**
-   * Sends this service's stored events again, to a single consumer, which skips the events that it has already handled. New events
-   * take priority, so the replay waits while the consumer is paused or stopped. If you call `stop` meanwhile, this call rejects and
-   * the replay continues in any running instance of the service.
+   * Sends this service's stored events again to one consumer, which skips those that it has already handled. New events go first,
+   * so the replay waits while the consumer is paused or stopped.
    *
    * @remarks
-   * - A replay resumes within 15 seconds of a crash. Replays from one service to one consumer run in sequence, and others in
-   *   parallel.
-   * - It starts with 100 events, and then keeps about 2 seconds of work (10 to 500 events) in the consumer's queue. While it
-   *   waits, the console and the command show why, and `onError` is told after 30 seconds.
-   * - An ordered consumer with another database moves events into its own tables, where the publisher cannot count them, so new
-   *   events can wait behind the replay. Without RabbitMQ, the same applies to a paused or rate-limited consumer.
-   * - `encode` runs again, and fails the replay if it throws. `decode` sees the resulting routing key.
+   * - If you call `stop` meanwhile, this call rejects, and any running instance of the service continues the replay. After a
+   *   crash, that happens within 15 seconds.
+   * - If you start several replays to one consumer, they run one after another. Replays to different consumers run in parallel.
+   * - A replay first sends 100 events, and then keeps about 2 seconds of work (10 to 500 events) in the consumer's queue. If it
+   *   has to wait, the console and the command line show why, and `onError` is told after 30 seconds.
+   * - The publisher cannot see the backlog of an ordered consumer that has another database, because that consumer moves events
+   *   into its own tables. The replay then does not slow down, so new events can wait behind it. Without RabbitMQ, the same holds
+   *   for a paused or rate-limited consumer.
+   * - If the service has `encode`, it runs again for each event, and `decode` sees the routing key that it returns. If `encode`
+   *   throws, the replay fails.
    * - Without `broker`, an event counts as sent only once it is handled or dead-lettered.
    *
    * @example
@@ -495,9 +501,9 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   }
 
   /**
-   * For tests without RabbitMQ. Resolves when all committed events, the events that they caused and all due timers have been
-   * handled or dead-lettered. It waits for every service in this process or, with `broker: 'postgres'`, for every running service
-   * with the same database and namespace.
+   * For tests without RabbitMQ. Resolves when all committed events and due timers, and all work that they cause, have been
+   * handled or dead-lettered. It waits for every service in this process. With `broker: 'postgres'`, it waits for those that
+   * share the database and namespace.
    *
    * @example
    * await database.transaction((tx) => eventing.publish(tx, { type: 'invoice.paid', subject: 'A-1', data: {} }));
@@ -510,9 +516,9 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   }
 
   /**
-   * For tests without RabbitMQ. Moves the clock forward by `ms` milliseconds for timers, schedules, deadlines, retries, pauses and rate limits.
-   * It stops at each due time on the way, and waits until the work that is due has finished. Services in this process move together if they share
-   * a database, or if they share a namespace and have no broker. Rejects when `NODE_ENV` is `production`.
+   * For tests without RabbitMQ. Moves the clock of timers, schedules, deadlines, retries, pauses and rate limits forward, and
+   * runs all work that becomes due on the way. Services in this process move together if they share a database, or share a
+   * namespace and have no broker. Rejects if `NODE_ENV` is `production`.
    *
    * @example
    * await eventing.advance(86_400_000); // runs the timers that are due within a day

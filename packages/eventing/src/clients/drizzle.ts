@@ -26,16 +26,18 @@ interface Database<Tx> extends Executor {
 }
 
 /**
- * Adapts a Drizzle database on node-postgres or postgres.js. As `tx`, pass the transaction that the callback of `db.transaction()` receives.
+ * Adapts a Drizzle database on node-postgres or postgres.js. As `tx`, pass the transaction that the callback of
+ * `db.transaction()` receives. Use a pool, and call `transaction()` on the same `db` that you pass here.
  *
- * Drizzle does not track whether a transaction has ended, and by then its connection may belong to another transaction. This
- * function therefore replaces `db.transaction` with a version that remembers which transactions are open. Use a pool, and call
- * `transaction()` on the same `db` that you pass here.
+ * Behind PgBouncer, give postgres.js `max_pipeline: 1`, because pipelined statements hang once all of PgBouncer's connections are
+ * busy.
  *
- * Behind PgBouncer, give postgres.js `max_pipeline: 1`, because pipelined statements hang once all of PgBouncer's connections are busy.
+ * @remarks
+ * If you use a `tx` after its transaction has ended, Drizzle does not notice, although the connection may belong to another
+ * transaction by then. So this function replaces `db.transaction` with a version that remembers which transactions are open.
  *
- * On node-postgres, Drizzle does not listen for errors on a connection that it is using, so a connection that is lost during one of
- * your own transactions crashes the process. To prevent that, add `pool.on('connect', (client) => client.on('error', log))`.
+ * On node-postgres, the process crashes if a connection is lost during one of your own transactions, because Drizzle does not
+ * listen for its errors. To prevent that, add `pool.on('connect', (client) => client.on('error', log))`.
  */
 export const fromDrizzle = <Tx extends Database<Tx>>(db: Database<Tx>): DatabaseClient<Tx> => {
   if (db.$client && 'connection' in db.$client)

@@ -22,10 +22,12 @@ interface Database<Tx> extends Executor {
 }
 
 /**
- * Adapts a Kysely instance that uses `PostgresDialect`. As `tx`, pass the transaction that the callback of `db.transaction().execute()` receives.
+ * Adapts a Kysely instance that uses `PostgresDialect`. As `tx`, pass the transaction that the callback of
+ * `db.transaction().execute()` receives.
  *
- * Kysely does not listen for errors on a connection that it is using, so a lost connection crashes the process. To prevent that,
- * add `pool.on('connect', (client) => client.on('error', log))`, and `pool.on('error', log)` for idle connections.
+ * @remarks
+ * If a connection is lost while Kysely uses it, the process crashes, because Kysely does not listen for its errors. To prevent
+ * that, add `pool.on('connect', (client) => client.on('error', log))`, and `pool.on('error', log)` for idle connections.
  */
 export const fromKysely = <Tx extends Executor>(db: Database<Tx>): DatabaseClient<Tx> => ({
   query: (statement) =>

@@ -11,8 +11,9 @@ interface Client<Tx> extends Executor {
  *
  * In a handler, `tx.$transaction([…])` joins the handler's transaction and ignores its options.
  *
- * Give `PrismaPg` a `pg` pool with error listeners, because Prisma's own pool crashes the process if PostgreSQL ends a connection right
- * after its login, as it can during a restart.
+ * @remarks
+ * During a restart, PostgreSQL can end a connection right after its login, and Prisma's own pool then crashes the process. So
+ * give `PrismaPg` a `pg` pool with error listeners.
  */
 export const fromPrisma = <Tx extends Executor>(prisma: Client<Tx>): DatabaseClient<Tx> => ({
   query: async ({ text, values = [] }) => {

@@ -9,11 +9,13 @@ import { abandonConnection, listenForErrors, PgSession } from './pg-session.js';
 /**
  * Adapts a TypeORM data source. As `tx`, pass the entity manager that the callback of `dataSource.transaction()` receives.
  *
- * Subscribers also run for a handler's transaction. An error in `beforeTransactionStart`, `afterTransactionStart` or
- * `beforeTransactionCommit` costs an attempt. An error in `afterTransactionCommit` only goes to `onError`, because the writes have committed.
+ * Subscribers also run for a handler's transaction. If a transaction hook throws before the commit, that costs an attempt. An
+ * error in `afterTransactionCommit` only goes to `onError`.
  *
- * The same holds for the hooks of other clients, with one exception. If Kysely, Prisma, postgres.js or a `transaction` of your own fails
- * before the handler has run, that looks like a refused login, so the attempt is repeated as in an outage, and `status()` reports `stalled`.
+ * @remarks
+ * The hooks of other clients are treated in the same way, with one exception. If Kysely, Prisma, postgres.js or a `transaction`
+ * of your own fails before the handler has run, the library cannot tell that from a refused login. It then repeats the attempt as
+ * in an outage, and `status()` reports `stalled`.
  */
 export const fromTypeOrm = (dataSource: DataSource): DatabaseClient<EntityManager> => {
   const withRunner = async <Result>(use: (runner: Runner, session: PgSession) => Promise<Result>): Promise<Result> => {

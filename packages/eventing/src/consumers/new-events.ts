@@ -13,9 +13,9 @@ export interface NewEvent<Type extends string = string, Data = object> {
    * Timers are not deduplicated in this way. Default: a new UUID.
    */
   readonly eventId?: string | undefined;
-  /** The `correlationid` that handlers see. Inside a handler, it defaults to the `correlationid` of the event being handled, and elsewhere to a new UUID. */
+  /** The `correlationid` that handlers see. Default: that of the event being handled, or a new UUID outside a handler. */
   readonly correlationId?: string | undefined;
-  /** CloudEvents extensions, such as `{ tenant: 'acme' }`. They override extensions of the same name from the service's option `extensions`. */
+  /** CloudEvents extensions, such as `{ tenant: 'acme' }`. They override those from the service's option `extensions`. */
   readonly extensions?: NewExtensions | undefined;
 }
 
@@ -29,12 +29,12 @@ export interface NewTimer<Type extends string = string, Data = object> extends N
   /** The consumer of this service that handles the timer. It may run in another process. Default: the handlers added with `eventing.on`. */
   readonly consumer?: string | undefined;
   /**
-   * What happens if the key already has a timer. `'replace'`, the default, replaces it. `'keep'` leaves it as it is while it still waits; if its
+   * If the key already has a timer, `'replace'` (the default) replaces it, and `'keep'` leaves it waiting. With `'keep'`, if its
    * handler is already running, the new timer runs afterwards.
    *
    * @remarks
-   * `'keep'` always leaves a repeating timer as it is. It locks the timer only at the commit, so that an open transaction does
-   * not delay the timer.
+   * If the existing timer repeats, `'keep'` leaves it even while its handler runs. With `'keep'`, the existing timer is locked
+   * only when you commit, so your open transaction does not delay it.
    */
   readonly ifExists?: 'replace' | 'keep' | undefined;
 }
@@ -43,7 +43,7 @@ export interface NewTimer<Type extends string = string, Data = object> extends N
  * A timer that repeats until it is cancelled or replaced.
  *
  * @remarks
- * Each run has the timer's data and extensions, and its planned time in `event.time`.
+ * In each run, the handler gets the timer's data and extensions, and `event.time` is the run's planned time.
  */
 export interface NewRepeatingTimer<Type extends string = string, Data = object> extends Omit<
   NewTimer<Type, Data>,

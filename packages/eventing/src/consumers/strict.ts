@@ -11,7 +11,10 @@ import type {
   SchemaOf,
 } from '../engine/consumer-types.js';
 
-/** `true` if the pattern matches the type, and otherwise `never`. In both arguments, every word must end with a dot, including the last. */
+/**
+ * `true` if the pattern matches the type, and otherwise `never`. End both with a dot:
+ * `PatternMatches<'order.*.', 'order.paid.'>`.
+ */
 export type PatternMatches<Pattern, Type> = Pattern extends `${infer First}.${infer Rest}`
   ? First extends '#'
     ? PatternMatches<Rest, Type> | (Type extends `${string}.${infer Others}` ? PatternMatches<Pattern, Others> : never)
@@ -27,7 +30,7 @@ export type TypesOf<Events extends EventSchemas, Pattern extends string = '#'> =
   [Type in keyof Events & string]: true extends PatternMatches<`${Pattern}.`, `${Type}.`> ? Type : never;
 }[keyof Events & string];
 
-/** `Pattern` itself if it matches a type in `events`. Otherwise it is the union of all known types, so that the compiler suggests them. */
+/** `Pattern` if it matches a type in `events`. Otherwise all known types, so that the compiler suggests them. */
 export type KnownPattern<Events extends EventSchemas, Pattern extends string> = Pattern extends unknown
   ? [string extends Pattern ? never : TypesOf<Events, Pattern>] extends [never]
     ? keyof Events & string

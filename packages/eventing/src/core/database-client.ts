@@ -8,33 +8,36 @@ import { isError, isObject } from './realms.js';
  */
 export interface DatabaseClient<Tx = unknown> extends Queryable {
   /**
-   * Runs `work` in a new transaction, which commits if `work` resolves and rolls back if it rejects. `startsWithQueryIn` is a
-   * promise that `work` begins by awaiting a `queryIn`, so the adapter may send BEGIN together with that statement.
+   * Runs `work` in a new transaction, which commits if `work` resolves and rolls back if it rejects. If `startsWithQueryIn` is
+   * true, `work` begins by awaiting a `queryIn`, so you may send BEGIN together with that statement.
    */
   transaction<Result>(work: (tx: Tx) => Promise<Result>, options?: { readonly startsWithQueryIn?: boolean }): Promise<Result>;
 
   /**
-   * Runs a statement in the caller's transaction. Rejects with TransactionRequiredError, with nothing written, when `tx`
-   * is not an open transaction.
+   * Runs a statement in the caller's transaction. If `tx` is not open, it must write nothing and reject with
+   * `TransactionRequiredError`.
    */
   queryIn<Row extends object>(tx: Tx, statement: Statement): Promise<Row[]>;
 
   /**
-   * Returns a revocable proxy of `tx` to pass to a handler. The library closes it once the handler has returned, thrown or timed out, and then
-   * continues with `tx` itself. Without this method, the handler gets `tx` directly. Call `onError` to pass a warning to the service's `onError`.
+   * Returns a proxy of `tx` for a handler, which the library closes once the handler has returned, thrown or timed out. Without
+   * this method, the handler gets `tx` itself. Call `onError` to report a warning.
    */
   lend?(tx: Tx, onError?: (error: unknown) => void): Loan<Tx>;
 
   /**
-   * Called when the library gives up on a transaction: before `work` rejects while a handler may still be using `tx`, or when the
-   * connection stops responding. From then on, no statement sent through `tx` may take effect. `ended` resolves when `transaction`
-   * has settled. You can omit this method if your client refuses statements as soon as its rollback begins.
+   * Called when the library gives up on a transaction, for example after a timeout. From then on, no statement sent through `tx`
+   * may take effect. `ended` resolves when `transaction` has settled.
+   *
+   * @remarks
+   * If a handler may still be using `tx`, the library calls this before `work` rejects. It also calls this if the connection
+   * stops responding. If your client refuses statements as soon as its rollback begins, you can omit this method.
    */
   abandon?(tx: Tx, ended: Promise<void>): void | Promise<void>;
 
   /**
-   * Resolves when the caller's transaction has committed or rolled back, so that its events can be published at once. Returns
-   * undefined if the client cannot tell, in which case the library polls for the events.
+   * Resolves when the caller's transaction has ended, so that its events can be published at once. If your client cannot tell,
+   * return undefined, and the library polls.
    */
   endOf?(tx: Tx): Promise<void> | undefined;
 
@@ -76,8 +79,11 @@ export interface Queryable {
 }
 
 /**
- * One SQL statement with the parameters $1, $2 and so on. To run on any client, it uses only strings, numbers and null as parameters, each with a
- * cast in the SQL, and only text, integer, float8 and boolean as column types. Some clients are configured to return numbers as strings.
+ * One SQL statement with the parameters $1, $2 and so on.
+ *
+ * @remarks
+ * To work with every client, the library passes only strings, numbers and null, and casts each parameter in the SQL. Its columns
+ * are only text, integer, float8 and boolean. If your client returns numbers as strings, the library converts them.
  */
 export interface Statement {
   readonly text: string;

@@ -8,8 +8,10 @@ import type { Schema } from './validation.js';
 export interface Extensions {}
 
 /**
- * An event in the CloudEvents 1.0 format, with the extensions that Ordermill sets. In an event-sourced service, `data` and
- * `dataschema` are upcast to the newest version when the event is decoded.
+ * An event in the CloudEvents 1.0 format, with the extensions that Ordermill sets.
+ *
+ * @remarks
+ * In an event-sourced service, `data` and `dataschema` are upcast to the newest version when the event is decoded.
  */
 // oxlint-disable-next-line typescript/no-generated-empty-object-type -- applications add to Extensions
 export interface CloudEvent<Data = unknown> extends Readonly<Partial<Extensions>> {

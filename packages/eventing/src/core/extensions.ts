@@ -14,8 +14,7 @@ export type NewExtensions = [keyof Extensions] extends [never]
   : { readonly [Name in keyof Extensions]?: Extensions[Name] | undefined };
 
 /**
- * An event as a handler receives it. Until you declare your extensions in `Extensions`, any additional field can be read and has
- * the type `unknown`.
+ * An event as a handler receives it. Until you declare your extensions in `Extensions`, any other field has the type `unknown`.
  */
 export type WithExtensions<Event> = [keyof Extensions] extends [never] ? Event & Readonly<Record<string, unknown>> : Event;
 

@@ -47,43 +47,49 @@ export interface HandlingOptions {
   /** How often, and after which delays, a failing handler is retried before its event becomes a dead letter. */
   readonly retry?: RetryOptions | undefined;
   /**
-   * The time limit of one attempt in milliseconds. When it is exceeded, `signal` is aborted, the transaction rolls back and the
-   * attempt counts as failed. Default 60,000 for a named consumer, and no limit for the default consumer.
+   * The time limit of one attempt. When it is exceeded, `signal` is aborted, the transaction rolls back and the attempt fails.
+   * Default 60,000 for a named consumer, and no limit for the default consumer.
    *
    * @remarks
-   * A timeout frees the slot and cancels the running statement. It counts as a failed attempt even if a silent connection caused
-   * it. If the instance cannot end the transaction, PostgreSQL does so 5 seconds later, because the library sets
-   * `statement_timeout` and `idle_in_transaction_session_timeout` unless you have set them.
+   * After a timeout, the library frees the slot and cancels the handler's running statement. The attempt counts as failed even if
+   * the cause was a connection that stopped responding.
+   *
+   * If the instance cannot end the transaction, PostgreSQL ends it 5 seconds later. For that, the library sets
+   * `statement_timeout` and `idle_in_transaction_session_timeout` in the transaction, unless you have set them yourself.
    */
   readonly timeoutMs?: number | undefined;
   /**
-   * How many events one instance fetches in advance, including those being handled: 1 to 20,000. The default is twice `concurrency` (times
-   * `batchSize` for batches). If that is less than 200, it grows up to 200 while handlers are fast or events wait behind others of their subject.
-   * With `group`, `priorityBy` or `trackJobs` it is only an upper limit, because such a consumer claims no more jobs than can start soon.
+   * How many events one instance fetches in advance, including those being handled: 1 to 20,000. The default starts at twice
+   * `concurrency` (times `batchSize` for batches), and can grow to 200.
    *
    * @remarks
-   * By default, fast handlers prefetch about 2 seconds of work. An instance releases an event or timer that has waited 10 seconds
-   * for a slot, and takes no more until a slot is free, so that an idle instance can take over. If you set `prefetch`, the number
-   * is fixed, and the 10-second rule does not apply. RabbitMQ applies a changed prefetch only to new deliveries, so an instance
-   * can briefly exceed its limit.
-   *
-   * To bound memory, all consumers of a process together prefetch about 64 MiB of large events, although each consumer may always
-   * hold two events per slot. The events being handled share a second limit, of 1 MiB for each slot of the largest consumer.
-   * Small events never wait for these limits.
+   * - Without this option, the number grows while handlers are fast, to cover about 2 seconds of work. It also grows while slots
+   *   are free because events wait behind others of their subject.
+   * - Without this option, an instance also releases an event or timer that has waited 10 seconds for a slot, so that an idle
+   *   instance can take it. It then takes no more until a slot is free. If you set the option, the number is fixed and this rule
+   *   does not apply.
+   * - A consumer with `group`, `priorityBy` or `trackJobs` claims only jobs that can start soon, so there the number is an upper
+   *   limit.
+   * - When the number changes, RabbitMQ applies it only to new deliveries, so an instance can briefly exceed it.
+   * - If events are large, memory limits the number too. All consumers of a process together prefetch about 64 MiB, although each
+   *   may always hold two events per slot. Events that are being handled share another limit, which is 1 MiB for each slot of the
+   *   largest consumer. Small events never wait for these limits.
    */
   readonly prefetch?: number | undefined;
   /**
-   * Limits how many handler calls start in a window of time, across all instances and including retries. Further events wait. Default: no limit.
+   * Limits how many handler calls start in a window of time, across all instances and including retries. Further events wait.
+   * Default: no limit.
    *
    * @remarks
-   * - A batch counts as one call, and duplicates do not count. If several handlers match an event, each counts. Handlers that
-   *   share a transaction wait until the limit allows all of them, so more than `max` such handlers exceed it.
-   * - Waiting holds no connection, does not count towards `timeoutMs`, and does not delay `stop`.
+   * - A batch counts as one call, and a duplicate event does not count.
+   * - If several handlers match an event, each counts as a call. If they share a transaction, they wait until the limit allows
+   *   all of them. If there are more than `max` such handlers, they all run and exceed the limit.
+   * - An event that waits for the limit holds no connection, uses none of its `timeoutMs`, and does not delay `stop`.
    * - Calls are counted in PostgreSQL, so the limit survives restarts. Counting adds a few milliseconds to each window, which
    *   noticeably lowers the rate if `perMs` is below 100.
-   * - Calls that a crashed instance had reserved count as if they started 3 seconds later.
-   * - Each instance applies the limit in its own code, so during a deploy that changes the limit, the total can reach the sum of
-   *   both limits.
+   * - An instance reserves calls shortly before it starts them. If it crashes in between, they count as if they had started 3
+   *   seconds after the reservation.
+   * - If a deploy changes the limit, old and new instances each apply their own, so for that time the two limits can add up.
    */
   readonly rateLimit?: RateLimit | undefined;
 }
@@ -94,19 +100,20 @@ export interface GroupOptions {
    * `'subject'`, or the name of an extension. Events without that extension form one group.
    *
    * @remarks
-   * If none of a worker's first ten events has the extension, `onError` is told that its name may be misspelt.
+   * If none of an instance's first ten events has the extension, the name may be misspelt, so `onError` gets a warning.
    */
   readonly by: string;
-  /** How many handler calls of one group can be claimed at the same time, across all instances: 1 to 10,000. Default: no limit. */
+  /** How many of one group's jobs or batches can be claimed at once, across all instances: 1 to 10,000. Default: no limit. */
   readonly concurrency?: number | undefined;
   /**
-   * Starts the handler calls of one group at least `perMs / max` milliseconds apart, across all instances and including retries. Default: no
-   * limit. With a limit, `retry.attempts` defaults to 1.
+   * Starts one group's handler calls at least `perMs / max` milliseconds apart, across all instances and including retries. With
+   * it, `retry.attempts` defaults to 1. Default: no limit.
    *
    * @remarks
-   * A cancelled or repeated job does not count, because its handler is not called. A group's next job is claimed only after the
-   * previous one has started, so one group starts a few hundred jobs per second at most. When a batch fails and is split, its
-   * parts run without further spacing.
+   * - A cancelled or duplicate job does not count, because its handler is not called.
+   * - A group's next job is claimed only after the previous one has started. So however high the limit is, one group starts at
+   *   most a few hundred jobs per second.
+   * - If a batch fails and is split, its parts run without waiting for the limit again.
    */
   readonly rateLimit?: RateLimit | undefined;
 }
@@ -117,54 +124,57 @@ export interface ConsumerOptions extends HandlingOptions {
   readonly transaction?: boolean | undefined;
   /** The maximum number of events in one call of an `onBatch` handler: 1 to 10,000. Default 100. */
   readonly batchSize?: number | undefined;
-  /** The extensions by which to group batches, such as `['tenant']`. All events in a batch have the same values for these extensions. */
+  /** Each batch contains only events with equal values for these extensions, such as `['tenant']`. */
   readonly batchBy?: readonly string[] | undefined;
   /**
    * If true, events with the same source and subject take effect in the order in which they were published. Default false.
    *
    * @remarks
-   * After a crash, the subjects that were in flight wait about 10 seconds. A batch contains at most one event per subject.
-   *
-   * If you turn the option off, `start` rejects while a subject is held, or while ordered events wait in the database and no
-   * other instance is running to handle them. With `broker: 'postgres'`, the queue is ordered while any running instance declares
-   * it so, which keeps a late instance of the previous deploy from turning ordering off. Ordering ends within 45 seconds after
-   * the last ordered instance stops.
+   * - If an instance crashes, the subjects that it was handling wait about 10 seconds.
+   * - A batch contains at most one event per subject.
+   * - Before you turn the option off, let the ordered events finish. `start` rejects while a failed event holds its subject. It
+   *   also rejects while ordered events wait in the database, unless another instance is running to handle them.
+   * - With `broker: 'postgres'`, the queue stays ordered while any running instance has this option, and for up to 45 seconds
+   *   afterwards. So if an instance of the previous deploy restarts, it cannot turn ordering off.
    */
   readonly ordered?: boolean | undefined;
   /**
    * Makes groups of jobs take turns, so that one group's backlog does not delay the others. It cannot be combined with `ordered`.
    *
    * @remarks
-   * The limits of a group cover its timers too, and waiting for them costs no attempt. Jobs with the same subject run one at a
-   * time in each worker. A claim looks past 200 such jobs, so a longer backlog of one slow subject delays the rest of its group,
-   * but no other group.
+   * - A group's limits also apply to its timers. Waiting for a limit costs no attempt.
+   * - Each instance runs the jobs of one subject one at a time. If a subject is slow, the instance skips up to 200 of its waiting
+   *   jobs to find other work. A longer backlog of that subject delays the rest of its group, but no other group.
    */
   readonly group?: GroupOptions | undefined;
   /**
-   * The name of an extension that holds a job's priority, an integer from 0 to 9. Higher priorities always go first, and a missing or invalid
-   * value counts as 0. It cannot be combined with `ordered`.
+   * The extension that holds a job's priority, an integer from 0 to 9. Higher priorities always go first, and a missing or
+   * invalid value counts as 0. It cannot be combined with `ordered`.
    *
    * @remarks
-   * - Timers have no priority, but take turns with the jobs of all priorities.
-   * - A failed job frees its slot before its retry is stored, so a lower priority can start in between, even if the retry has no
-   *   delay.
-   * - As with `group` and `trackJobs`, a claimed job that has not started after about a second returns to the queue. If jobs wait
-   *   for a free transaction or for the consumer's `rateLimit`, one job per worker keeps waiting, because the consumer would
-   *   otherwise lose its turn. An urgent job starts after those jobs.
+   * - Timers have no priority. They take turns with the jobs of all priorities.
+   * - If a job fails, its slot is free before its retry is stored. So a job with a lower priority can start first, even if the
+   *   retry has no delay.
+   * - If a claimed job has not started after about a second, it returns to the queue, as it does with `group` and `trackJobs`.
+   * - If jobs are waiting for a free transaction or for the consumer's `rateLimit`, each instance keeps one of them waiting,
+   *   because the consumer would otherwise lose its turn. A more urgent job that arrives later starts after that job.
    */
   readonly priorityBy?: string | undefined;
   /**
-   * Records how each job ended, for `getJob` and `cancelJob`. The records are kept for `keepMs`, by default as long as inbox records.
+   * Records how each job ended, for `getJob` and `cancelJob`. The records are kept for `keepMs`, by default as long as inbox
+   * records.
    *
    * @remarks
-   * `getJob` and `cancelJob` work while any running instance has this option.
+   * If only some instances have this option, as during a deploy, `getJob` and `cancelJob` work as long as one of those is
+   * running.
    */
   readonly trackJobs?: boolean | { readonly keepMs: number } | undefined;
   /**
    * An existing exchange to which the handlers' patterns are bound. Default: the exchange of the namespace.
    *
    * @remarks
-   * This is the only consumer option that does not work with `broker: 'postgres'`.
+   * With `broker: 'postgres'` there are no exchanges, so this option throws an `InvalidValue`. All other consumer options work
+   * there.
    */
   readonly exchange?: string | undefined;
   /**
@@ -208,7 +218,7 @@ export interface CronOptions {
    * (`all`), or none (`skip`).
    *
    * @remarks
-   * Even `skip` runs a time that is less than a minute late, for example after a restart.
+   * If a single run is less than a minute late, it runs even with `skip`, so that a restart does not lose it.
    */
   readonly missed?: 'latest' | 'all' | 'skip' | undefined;
 }
@@ -231,7 +241,7 @@ export interface HandlerContext extends BatchContext {
   readonly attempt: number;
 }
 
-/** `HandlerContext`, with what handlers of `on` and `cron` are told about earlier attempts. */
+/** Tells a handler of `on` or `cron` about the event's earlier attempts. */
 export interface JobContext extends HandlerContext {
   /** Whether the event becomes a dead letter if this attempt fails. */
   readonly isLastAttempt: boolean;
@@ -253,11 +263,12 @@ export type DeadLetterHandler<Tx> = (event: WithExtensions<CloudEvent>, tx: Tx, 
 /** The last argument of a handler in a consumer with `transaction: false`. */
 export interface ContextWithoutTransaction<Tx> extends HandlerContext {
   /**
-   * Runs `work` in a transaction that also marks the event as handled, so that `work` takes effect exactly once. Call it at most once, as the
-   * handler's last step. If another instance has handled the event in the meantime, it skips `work` and resolves with undefined.
+   * Runs `work` in a transaction that also marks the event as handled, so that `work` takes effect exactly once. Call it at most
+   * once, as the handler's last step. If another instance has handled the event meanwhile, it skips `work` and resolves with
+   * undefined.
    *
    * @remarks
-   * If the handler does not call it, the inbox record is written when the handler returns.
+   * If your handler writes nothing, you need not call it. The event is then marked as handled when the handler returns.
    */
   readonly transaction: <Result>(work: (tx: Tx) => Result | PromiseLike<Result>) => Promise<Result | undefined>;
 }
@@ -274,8 +285,9 @@ export interface EventConsumer<Tx, Events extends Schemas = undefined> {
    * batch is split so that the other events can succeed.
    *
    * @remarks
-   * Batches that run at the same time hold at most 8 MiB of events together, but each gets at least one event. Events that a
-   * batch publishes have a new `correlationid` and no `causationid`.
+   * - If events are large, batches get smaller, because all running batches together hold at most 8 MiB. Each batch still gets at
+   *   least one event.
+   * - A batch has no single cause, so an event that its handler publishes gets a new `correlationid` and no `causationid`.
    *
    * @example
    * eventing.consumer('views').onBatch('page.viewed', async (events, tx) => {
@@ -289,7 +301,7 @@ export interface EventConsumer<Tx, Events extends Schemas = undefined> {
   ): this;
   /** Adds a recurring schedule like `eventing.cron`. Its runs use the options of this consumer. */
   cron(name: string, options: CronOptions, handler: (event: CronEvent, tx: Tx, context: JobContext) => unknown): this;
-  /** Sets the handler that is called when an event of this consumer has become a dead letter, like `eventing.onDeadLetter`. */
+  /** Sets a handler for this consumer's dead letters, like `eventing.onDeadLetter`. */
   onDeadLetter(handler: DeadLetterHandler<Tx>): this;
   /** Adds middleware like `eventing.use`, for this consumer only. */
   use(middleware: Middleware<Tx>): this;
@@ -317,7 +329,7 @@ export interface EventConsumerWithoutTransaction<Tx, Events extends Schemas = un
     options: CronOptions,
     handler: (event: CronEvent, context: ContextWithoutTransaction<Tx> & JobContext) => unknown,
   ): this;
-  /** Sets the handler that is called when an event of this consumer has become a dead letter, like `eventing.onDeadLetter`. */
+  /** Sets a handler for this consumer's dead letters, like `eventing.onDeadLetter`. */
   onDeadLetter(handler: DeadLetterHandler<Tx>): this;
   /** Adds middleware like `eventing.use`, for this consumer only. If several handlers match an event, it wraps each of them separately. */
   use(middleware: Middleware<Tx>): this;

@@ -5,8 +5,8 @@ import type { Failed, Failure, Outcome } from '../core/ports.js';
 import { isError } from '../core/realms.js';
 
 /**
- * Throw this from a handler when retrying cannot help. The event becomes a dead letter at once. A timer of the default consumer
- * never becomes a dead letter, so it stops and waits for an operator instead.
+ * Throw this from a handler when retrying cannot help. The event becomes a dead letter at once. A timer without `consumer` stops
+ * and waits for an operator instead.
  */
 export class PermanentError extends Error {
   override readonly name = 'PermanentError';

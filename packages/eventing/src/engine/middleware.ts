@@ -2,9 +2,8 @@ import type { CloudEvent } from '../core/event.js';
 import type { WithExtensions } from '../core/extensions.js';
 
 /**
- * A function that wraps one attempt. It must call `next` exactly once, or the attempt fails. `next` runs the remaining middleware
- * and the handlers, and rejects if they throw. The attempt also fails if the middleware throws, or if `next` rejects, even when the
- * middleware catches that error.
+ * Wraps one attempt. It must call `next` exactly once, which runs the remaining middleware and the handlers. If the middleware or
+ * a handler throws, the attempt fails, even if the middleware catches the handler's error.
  */
 export type Middleware<Tx> = (call: MiddlewareCall<Tx>, next: () => Promise<void>) => unknown;
 
@@ -21,8 +20,8 @@ export interface MiddlewareCall<Tx> {
   /** The transaction of the handler. Absent in a consumer with `transaction: false`. */
   readonly tx?: Tx;
   /**
-   * Registers `setUp` to run in the transaction before the handler. With `transaction: false`, it runs before the `work` of
-   * `transaction(work)`. Call this before `next`.
+   * Call this before `next` to run `setUp` in the handler's transaction, before the handler. With `transaction: false`, `setUp`
+   * runs at the start of `transaction(work)`.
    */
   readonly onTransaction: (setUp: (tx: Tx) => unknown) => void;
 }

@@ -45,13 +45,15 @@ export interface EventingOptions<Tx, Events extends EventSchemas | undefined> ex
    */
   readonly broker?: string | readonly string[] | undefined;
   /**
-   * A direct URL of the same database, bypassing any pooler, for the LISTEN/NOTIFY connection on which processes wake each other. It needs the
-   * package `pg`. With `fromPg`, the default is to connect with the settings of the pool. Pass `false` to rely on polling alone.
+   * A database URL that bypasses any pooler, on which processes wake each other with LISTEN/NOTIFY. It needs the package `pg`.
+   * With `fromPg`, the default is the pool's settings. Pass `false` to rely on polling.
    *
    * @remarks
-   * Wake-ups are sent after a commit, never inside your transaction. Behind a pooler in transaction mode, which the instance
-   * detects by briefly opening a second connection, it can still wake others. Losing the connection only adds latency: the
-   * library reconnects, and calls `onError` once after three failures in a row.
+   * - A wake-up is sent after your transaction has committed, never inside it.
+   * - If the connection goes through a pooler in transaction mode, the instance cannot be woken, but it can still wake others. To
+   *   detect such a pooler, it briefly opens a second connection.
+   * - If the connection is lost, work only starts a little later. The library reconnects, and calls `onError` once if that fails
+   *   three times in a row.
    */
   readonly listen?: string | false | undefined;
   /** Node's TLS options, for `amqps://`. */
@@ -67,16 +69,14 @@ export interface EventingOptions<Tx, Events extends EventSchemas | undefined> ex
    * only the types in `events`.
    */
   readonly strict?: boolean | undefined;
-  /**
-   * Returns extensions to add to every event and timer, such as the tenant of the current request. It is called by each `publish` and `schedule`.
-   */
+  /** Called by each `publish` and `schedule`. Returns extensions to add, such as the tenant of the current request. */
   readonly extensions?: (() => NewExtensions | undefined) | undefined;
   /**
    * Converts an event to a message in your own format. Return undefined to send the event as a CloudEvent.
    *
    * @remarks
-   * With `broker: 'postgres'`, ordering uses the source and subject of the published event, and a message for another exchange
-   * reaches no queue.
+   * With `broker: 'postgres'` there are no other exchanges, so a message for another exchange reaches no queue. An ordered
+   * consumer then keeps the order by the source and subject of the original event.
    */
   // oxlint-disable-next-line typescript/no-explicit-any -- the function says what it expects
   readonly encode?: ((event: CloudEvent<any>) => EncodedMessage | undefined) | undefined;
@@ -87,11 +87,13 @@ export interface EventingOptions<Tx, Events extends EventSchemas | undefined> ex
   readonly maxTransactions?: number | undefined;
   /** How long to keep published events (`eventsMs`, default 7 days) and inbox records (`inboxMs`, default 30 days), in milliseconds. */
   readonly retention?: { readonly eventsMs?: number | undefined; readonly inboxMs?: number | undefined } | undefined;
-  /** Whether to report events that reach no queue to `onError`, once per type. If false, they are only counted. Default true. */
+  /** If an event reaches no queue, `onError` is told, once per type. Pass false to only count such events. Default true. */
   readonly reportUnrouted?: boolean | undefined;
   /** Set this to false if a deploy step migrates the schema `eventing`. `start` then rejects if the schema is out of date. Default true. */
   readonly migrate?: boolean | undefined;
-  /** Receives the errors of background work. A failing handler is reported once its immediate attempts have all failed. Default: `console.error`. */
+  /**
+   * Receives the errors of background work. A failing handler is reported after its immediate attempts. Default: `console.error`.
+   */
   readonly onError?: ((error: unknown, context: ErrorContext) => void) | undefined;
 }
 

@@ -4,7 +4,7 @@ import { checkText, InvalidValue } from '../../core/validation.js';
 import { literalOf, type Parameter } from '../../postgres/sql.js';
 import type { Target } from './erase-tables.js';
 
-/** Which events `erase` is about. If you give both fields, an event must match both. */
+/** Which events to erase. If you give both fields, an event must match both. */
 export interface EraseFilter {
   readonly subject?: string | undefined;
   /** An event matches if it has all of these extensions with these values, such as `{ tenant: 'acme' }`. Values are compared as text, so `7` matches `'7'`. */

@@ -27,18 +27,18 @@ export interface JobQuery extends JobId {
 export interface JobStatus {
   /** `running` means that an instance has claimed the job, and `failed` that it became a dead letter. */
   readonly state: 'waiting' | 'running' | 'done' | 'failed' | 'cancelled';
-  /** The number of the last attempt that is known to have begun, or 0 before the first. It is 0 for a cancelled job too. */
+  /** The number of the last attempt that is known to have begun. It is 0 before the first attempt, and for a cancelled job. */
   readonly attempt: number;
   /** The message of the last error. Null if there was none, and once the job is done. */
   readonly error: string | null;
-  /** What the handler returned, as JSON keeps it. Null unless the job is done. */
+  /** What the handler returned, copied through JSON. Null unless the job is done. */
   // oxlint-disable-next-line typescript/no-explicit-any -- the caller says what it expects
   readonly result: any;
 }
 
 /** What `getJob<Result>` resolves with. */
 export interface JobStatusOf<Result> extends JobStatus {
-  /** What the handler returned, as JSON keeps it. Null unless the job is done. */
+  /** What the handler returned, copied through JSON. Null unless the job is done. */
   readonly result: Result | null;
 }
 

@@ -17,18 +17,15 @@ export interface ReplayOptions {
    * The consumer that receives the events: `SERVICE` for a default consumer, and otherwise `SERVICE.NAME`.
    *
    * @remarks
-   * Within one service, the consumer's name alone is enough. An unknown consumer, or a type without a handler, throws an
-   * `InvalidValue`.
+   * If the consumer belongs to this service, `NAME` alone is enough. If it is unknown, or has no handler for one of the types,
+   * the call rejects with an `InvalidValue`.
    */
   readonly to: string;
   /** Events from this time on are replayed. */
   readonly since: Date;
   /** The event types to replay, or patterns such as `product.*`: 1 to 100 of them. The consumer must have handlers for them. */
   readonly types: readonly string[];
-  /**
-   * Replays even if retention has deleted some of the consumer's inbox records since `since`. The events of those records then take
-   * effect a second time.
-   */
+  /** Replays even events whose inbox records have expired. Those events then take effect a second time. */
   readonly force?: boolean | undefined;
 }
 
@@ -38,7 +35,7 @@ export interface ReplayResult {
   readonly sent: number;
   /** The time of the oldest event sent, or null if none was sent. */
   readonly oldest: Date | null;
-  /** The time of the newest event that retention has deleted. Only present if deleted events fall into the requested period. */
+  /** If retention has deleted events of the requested period, the time of the newest one. */
   readonly deletedUntil?: Date;
 }
 

@@ -22,8 +22,11 @@ export interface SagaOptions<Step extends string = string, State extends Schema 
    * A schema that validates and types the state, which is a JSON object. Without a schema, any object is valid.
    *
    * @remarks
-   * Any Standard Schema works. Dates are stored as text, while `Map`, `Set`, `BigInt`, `NaN` and `Infinity` throw an
-   * `InvalidValue`, as does a default that changes.
+   * Any Standard Schema works. The state is stored as JSON, so a date becomes text, and a `Map`, `Set`, `BigInt`, `NaN` or
+   * `Infinity` fails the step with an `InvalidValue`.
+   *
+   * The schema's defaults are not stored, so a default that changes, such as a new id, fails the step too. Pass such values
+   * yourself.
    */
   readonly state?: State;
 }
@@ -48,25 +51,26 @@ export interface Saga<
   State extends Schema | undefined = undefined,
 > {
   /**
-   * Adds a handler that starts the saga of the event's subject by calling `begin`. A second start for the same subject is ignored and reported.
+   * Adds a handler that starts the saga of the event's subject by calling `begin`. A second start for the same subject is ignored
+   * and reported.
    *
    * @remarks
-   * A handler that does not call `begin` starts nothing.
+   * If the event should start no saga, return without calling `begin`.
    */
   start<Type extends string>(
     type: Type,
     handler: (event: WithExtensions<EventToHandle<Events, Type>>, begin: BeginSaga<Tx, Events, Step, State>) => unknown,
   ): this;
   /**
-   * Adds a handler for an event type or pattern in one step, which can also be `done` or `failed`. An event that has no handler in
-   * the current step is kept for a later step.
+   * Adds a handler for an event type or pattern in one step, which can also be `done` or `failed`. An event that has no handler
+   * in the current step is kept for a later step.
    *
    * @remarks
-   * Such an early event never expires while its saga runs, and is handled in its own transaction. If it fails, it is retried and
-   * dead-lettered while the other early events continue. It also stays stored, so the next change of step tries it again. When
-   * the saga ends, early events without a handler for `done` or `failed` are counted and deleted.
-   *
-   * `onError` is told when an event older than the inbox retention finds no saga.
+   * - Such an early event is kept for as long as its saga runs. When a step can handle it, it gets a transaction of its own.
+   * - If its handler fails, the early event is retried and dead-lettered as usual, and other early events continue. It also stays
+   *   stored, so it is tried again at the next change of step.
+   * - When the saga ends, its early events are counted and deleted, unless they have a handler for `done` or `failed`.
+   * - If an event finds no saga and is older than `retention.inboxMs`, its saga may have ended and expired, so `onError` is told.
    */
   on<At extends Step | 'done' | 'failed', Type extends string>(
     step: At,
@@ -80,8 +84,9 @@ export interface Saga<
    * Sets the handler that runs when the deadline passes, in any step. Without this handler, the saga fails at its deadline.
    *
    * @remarks
-   * After a start, an outage or a pause, deadlines wait for the saga to catch up with its queue. With several instances on
-   * RabbitMQ, they wait 3 more seconds for events that other instances have prefetched.
+   * After a start, an outage or a pause, a punctual answer may still be in the queue, so deadlines wait until the saga has caught
+   * up. If several instances read from RabbitMQ, deadlines wait 3 more seconds, because another instance may have prefetched the
+   * answer.
    */
   onDeadline(handler: (saga: RunningSaga<Tx, Events, Step, State>) => unknown): this;
   /** Adds middleware like `eventing.use`, for this saga only. */
