@@ -79,15 +79,19 @@ const withDatabase = async <Result>(
   }
 };
 
+/** Whether a date begins with two numbers that could be day and month in either order, such as `3/4/2026`. */
+const isAmbiguous = (date: string): boolean => {
+  const match = /^\s*(\d\d?)[./-]\s*(\d\d?)\b/.exec(date);
+  if (!match) return false;
+  const first = Number(match[1]);
+  const second = Number(match[2]);
+  return first !== second && Math.max(first, second) <= 12;
+};
+
 const parseSince = (text: string | undefined): Date => {
   const since = new Date(text ?? '');
   if (Number.isNaN(since.getTime())) throw new Error('--since must be a time, for example 2026-11-30T02:00Z');
-  const [day = 0, month = 0] =
-    /^\s*(\d\d?)[./-]\s*(\d\d?)\b/
-      .exec(text ?? '')
-      ?.slice(1)
-      .map(Number) ?? [];
-  if (day !== month && Math.max(day, month) <= 12)
+  if (isAmbiguous(text ?? ''))
     throw new Error('--since can begin with the day or with the month. Begin with the year, for example 2026-11-30T02:00Z');
   if (since.getTime() > Date.now() + clockDifferenceMs)
     throw new Error(`--since is in the future: ${since.toISOString()}. Check its date and its time zone`);

@@ -63,7 +63,7 @@ export class Lifecycle<Tx> {
     const { stops } = this;
     if (this.stopped) await this.stopped;
     if (this.stops !== stops) return;
-    // Handlers inherit the context of `run`. If a request starts the service, `extensions` must not find its tenant there.
+    // Handlers inherit the async context of `run`. If a request starts the service, they must not inherit that request's tenant.
     this.running ??= this.setup.options.extensions ? outsideRequests.runInAsyncScope(() => this.run()) : this.run();
     try {
       await this.running;

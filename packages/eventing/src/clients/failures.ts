@@ -6,7 +6,7 @@ export const ignore = (): void => undefined;
 /** The error of a transaction that is used after its end. */
 export const ended = (): TransactionRequiredError => new TransactionRequiredError('a transaction that is still open');
 
-/** Rejects. A late statement that is not awaited does not end the process. */
+/** Returns a rejected promise that does not end the process if nobody awaits it, as happens with a handler's late statement. */
 export const refuse = (error: Error = ended()): Promise<never> => {
   const refusal = Promise.reject(error);
   refusal.catch(ignore);

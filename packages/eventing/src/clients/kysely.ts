@@ -152,7 +152,8 @@ const lend = <Tx extends Executor>(tx: Tx): Loan<Tx> => {
       return executor.provideConnection(hold, options);
     },
   });
-  // Kysely makes a transaction for another executor only in such methods.
+  // Kysely has no public way to make a transaction with another executor. `withoutPlugins` makes one, so it is given the guarded
+  // executor.
   executor.withoutPlugins = () => guarded;
   const lent = tx.withoutPlugins() as Tx;
   delete executor.withoutPlugins;

@@ -69,18 +69,18 @@ export class PgLoan<Tx extends object = Client> implements Loan<Tx>, ProxyHandle
 const isSubmittable = (config: unknown): config is Submittable =>
   typeof config === 'object' && config !== null && 'submit' in config && typeof config.submit === 'function';
 
-/** Fails in the style of the call. */
-const answer = (error: Error, callback: unknown): Promise<never> | undefined => {
+/** Passes the error to the caller's callback if there is one, and otherwise returns a rejected promise. */
+const failCall = (error: Error, callback: unknown): Promise<never> | undefined => {
   if (typeof callback !== 'function') return refuse(error);
   process.nextTick(callback, error);
   return undefined;
 };
 
-const refuseEnd = (callback?: unknown): unknown => answer(endedByHandler(), callback);
+const refuseEnd = (callback?: unknown): unknown => failCall(endedByHandler(), callback);
 
 const refuseQuery = ([config, ...rest]: unknown[], client: Client): unknown => {
   const callback = rest.find((argument): argument is Callback => typeof argument === 'function');
-  if (!isSubmittable(config)) return answer(ended(), callback ?? (config as Partial<Submittable> | undefined)?.callback);
+  if (!isSubmittable(config)) return failCall(ended(), callback ?? (config as Partial<Submittable> | undefined)?.callback);
   if (callback) config.callback ??= callback;
   config.on?.('error', ignore);
   process.nextTick(() => config.handleError(ended(), client.connection));
@@ -95,6 +95,6 @@ const interrupt = (statement: Submittable): void => {
   // `pg` skips a waiting statement whose `submit` returns an error.
   statement.submit = ended;
   if (!cursor.close) return void statement.destroy?.(ended());
-  cursor.read = (_, callback) => answer(ended(), callback);
+  cursor.read = (_, callback) => failCall(ended(), callback);
   cursor.close(ignore);
 };

@@ -93,15 +93,20 @@ export class PgPlans {
     const { Query } = (client.constructor as { readonly Query?: QueryClass } | undefined) ?? {};
     if (!connection || !Query || Object.hasOwn(client, 'query')) return undefined;
     let plans = planners.get(connection);
-    if (!plans) planners.set(connection, (plans = new PgPlans(connection, Query)));
+    if (!plans) {
+      plans = new PgPlans(connection, Query);
+      planners.set(connection, plans);
+    }
     return plans.isBypassed ? undefined : plans;
   }
 
   /**
-   * Resolves with the rows of `statement`. If one of `before` fails, PostgreSQL skips the rest.
+   * Sends `before` and `statement` in one round trip, and resolves with the rows of `statement`. If one fails, PostgreSQL skips
+   * the rest.
    *
-   * A tracer can replace any query with an ordinary one that has the same text and values, and may do so only now and then. So the query
-   * shows only the first statement that must run. If it was replaced, the other statements follow one by one.
+   * `pg` gets a single query object, which writes all the statements itself. A tracer may at any time replace that object with an
+   * ordinary query of the same text and values. So the object shows the text of the first statement that must run, and if it was
+   * replaced, the other statements follow one by one.
    */
   async send(client: Pick<Client, 'query'>, statement: Statement, before: readonly Statement[] = []): Promise<never[]> {
     // In pipeline mode, a statement is sent before the answer to a DISCARD has arrived.
@@ -165,15 +170,14 @@ export class PgPlans {
 
   /** Sends the statement's text unless the server has its plan. Returns its name on the server, which is empty if the plan is not kept. */
   private parse(connection: Connection, statement: Statement, used: Map<Plan, string>): string {
-    const [key, text] = [planKeyOf(statement), statement.text];
+    const key = planKeyOf(statement);
+    const { text } = statement;
     let plan = key === undefined ? undefined : this.plans.get(key);
     if (plan?.text !== text) {
       if (plan) connection.close({ type: 'S', name: plan.id }, true);
       if (key !== undefined && this.isDirect && (plan || this.plans.size < maxPlans)) {
-        this.plans.set(
-          key,
-          (plan = { id: `eventing_${createHash('sha256').update(`${key} ${text}`).digest('hex').slice(0, 32)}` }),
-        );
+        plan = { id: `eventing_${createHash('sha256').update(`${key} ${text}`).digest('hex').slice(0, 32)}` };
+        this.plans.set(key, plan);
         // Another copy of the library may have prepared the same statement.
         connection.close({ type: 'S', name: plan.id }, true);
       }

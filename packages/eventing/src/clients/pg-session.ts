@@ -8,7 +8,7 @@ const sessions = new WeakMap<object, PgSession>();
 
 /** Tracks the state of a connection of the npm package `pg`, which TypeORM, Knex and Drizzle use too, for as long as the connection lives. */
 export class PgSession {
-  /** Idle, in a transaction, or in a failed one. Undefined for the native client, which does not tell. */
+  /** `I` if idle, `T` in a transaction, and `E` in a failed one. Undefined for the native client, which does not tell. */
   status: string | undefined;
   /** Why the connection was lost. Later statements fail without this reason. */
   lost: Error | undefined;
@@ -46,9 +46,10 @@ export class PgSession {
 
   /** Call this with a connection that was just taken from its pool, or from the transaction before. */
   static take(client: object, isChained = false): PgSession {
-    let session = sessions.get(client);
-    if (!session) sessions.set(client, (session = new PgSession(client as Client)));
-    session.isLent = session.isBeginDue = false;
+    const session = sessions.get(client) ?? new PgSession(client as Client);
+    sessions.set(client, session);
+    session.isLent = false;
+    session.isBeginDue = false;
     session.chained = isChained ? session.chained + 1 : 0;
     return session;
   }
@@ -110,7 +111,10 @@ export class PgSession {
     if (this.isLent && this.isRolledBack) throw endedByHandler();
   }
 
-  /** Rejects unless COMMIT would commit, for a client that does not notice. A handler's own COMMIT has committed the record of its event too. */
+  /**
+   * Most clients do not notice when COMMIT would roll back or do nothing, so this rejects in that case. If the handler has sent
+   * COMMIT itself, its inbox record has committed too, so that is no error.
+   */
   async checkCommittable(run: (statement: Statement) => Promise<unknown>): Promise<void> {
     this.checkNotRolledBack();
     if (await this.needsLastStatement()) await run({ text: lastStatement }).catch(this.throwFailure).catch(throwUncommitted);
@@ -175,7 +179,10 @@ export class PgSession {
     this.answered();
   }
 
-  /** Keeps the connection if its handler can send no more, no statement runs, and the rollback is answered soon. */
+  /**
+   * Gives up on a transaction. The connection is closed, unless the handler's loan is revoked, no statement is running and the
+   * rollback ends soon.
+   */
   abandon(ended: Promise<void>): void {
     if (!this.isLent || !this.isAnswered) return this.close();
     const timeout = setTimeout(() => this.close(), rollbackMs).unref();

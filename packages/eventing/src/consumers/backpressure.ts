@@ -45,7 +45,7 @@ export class Backpressure {
   readonly pause: PauseSwitch;
   readonly limiter: RateLimiter<readonly DecodedTask[]> | undefined;
   readonly postponed: PostponedMessageStore;
-  /** Whether the process has been running a message suspected of a crash in isolation for so long that other work should go elsewhere. */
+  /** True once a crash suspect has run alone for so long that this consumer should leave its work to other instances. */
   isHeldBack = false;
 
   constructor(private readonly options: BackpressureOptions) {
@@ -85,7 +85,7 @@ export class Backpressure {
     // Only a claim clears `isBehind`, and polling triggers none while the table is empty.
     if (this.postponed.isBehind) options.events()?.expect();
     if (options.sharesWork) options.slots()?.shed(performance.now() - maxWaitForSlotMs);
-    const time = performance.now() - longestWaitMs[limiter ? 'limited' : options.isInMemory() ? 'inMemory' : 'otherwise'];
+    const time = performance.now() - this.maxWaitMs;
     const isLate = limiter?.waiting.some((tasks) => areEvents(tasks) && tasks.some(({ task }) => task.since < time)) === true;
     if (isLate || options.slots()?.hasWaitedSince(time)) this.releaseWaiting(areEvents);
   }
@@ -94,6 +94,11 @@ export class Backpressure {
   releaseWaiting(leavesLimiter: (tasks: readonly DecodedTask[]) => boolean = () => true): void {
     this.limiter?.cancel(leavesLimiter);
     this.options.slots()?.release();
+  }
+
+  private get maxWaitMs(): number {
+    if (this.limiter) return longestWaitMs.limited;
+    return this.options.isInMemory() ? longestWaitMs.inMemory : longestWaitMs.otherwise;
   }
 
   private followIsolation(): void {

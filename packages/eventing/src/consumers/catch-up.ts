@@ -62,7 +62,7 @@ export class CatchUp {
   /** Call it when timers were claimed, with how overdue the first timer was. */
   noteOverdue(ms: number): void {
     const dueAt = performance.now() - ms;
-    // The last lag explains a timer that was due before its end, so only a later timer shows a new outage.
+    // If the timer was due before the last lag ended, that lag made it late. Only a later timer shows a new outage.
     if (ms > outageMs && dueAt > this.lag.until) this.lag = beginLag();
   }
 
@@ -128,7 +128,10 @@ export class CatchUp {
     return true;
   }
 
-  /** The queue need only be empty once, because later events are not awaited. What it delivered last then gets time to arrive. */
+  /**
+   * Waits until the broker's queue has been empty once, because later events do not matter. Then it allows time for the last
+   * deliveries to arrive.
+   */
   private createBrokerCheck(): StageCheck {
     let firstEmptyAt: number | undefined;
     return async () => {

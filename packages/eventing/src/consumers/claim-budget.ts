@@ -18,9 +18,11 @@ const soonMs = 200;
 const maxWaitMs = 500;
 
 /**
- * Decides how many jobs a consumer with `group`, `priorityBy` or `trackJobs` claims, over all its readers. A job that waits in this instance counts
- * towards its group's limit, and neither another worker nor a more urgent job can pass it. So the consumer claims what its slots can run, and beyond
- * that only as many jobs as it has just finished quickly.
+ * Decides how many jobs a consumer with `group`, `priorityBy` or `trackJobs` claims, for all its tables together.
+ *
+ * A claimed job that waits in this instance counts towards its group's limit, and neither another instance nor a more urgent job
+ * can pass it. So the consumer claims only what its slots can run now, plus as many jobs as it has finished quickly in the last
+ * 200 ms.
  */
 export class ClaimBudget implements SharedBudget {
   used = 0;
@@ -38,7 +40,10 @@ export class ClaimBudget implements SharedBudget {
     return this.isStalled ? 0 : concurrency * batchSize + this.ahead;
   }
 
-  /** While handlers are fast, only a subject whose present handler is slow counts as busy. A batch can have many jobs of a subject. */
+  /**
+   * Which jobs a claim should skip, because they would wait for their subject. Usually that is every subject with a running
+   * handler. While handlers are fast, it is only those whose handler has run for `soonMs`.
+   */
   readonly subjectLimits = (): SubjectLimits => {
     const { batchSize, slots } = this.options;
     const { ahead } = this;
@@ -59,7 +64,7 @@ export class ClaimBudget implements SharedBudget {
     if (ms < soonMs) this.present += jobs;
   };
 
-  /** Call it every second. It returns the jobs to the queue that have waited too long, whatever they wait for. */
+  /** Call it every second. If claimed jobs have waited too long, whatever for, it returns them to the queue. */
   check(): void {
     const slots = this.options.slots();
     const time = performance.now() - maxWaitMs;
@@ -69,6 +74,7 @@ export class ClaimBudget implements SharedBudget {
     if (wasStalled && !this.isStalled) this.options.onResume();
   }
 
+  /** How many jobs may be claimed in advance. Windows that have ended are dropped first. */
   private get ahead(): number {
     this.moveWindow();
     return Math.max(this.present, this.previous);

@@ -44,7 +44,7 @@ export interface TimersOptions {
   readonly offsetMs?: () => number;
 }
 
-/** The options for timers that the caller's own processor handles and deletes. */
+/** With these options, the caller's own processor handles and deletes the timers. */
 interface ProcessedTimersOptions extends Omit<TimersOptions, 'inbox' | 'begin' | 'handle'> {
   readonly process: Processor;
   /** The maximum number of timers handled at the same time. */
@@ -139,17 +139,13 @@ const inBatches = (options: TimersOptions, slowReaders: Map<string, QueueReader>
   return {
     ...common,
     filter: () => ({ except_types: [...slowReaders.keys()] }),
-    // Timers of a slow type that had no reader yet are released for it.
+    // The first timers of a slow type arrive here. They are released, so that the new reader for that type can claim them.
     process: async (messages, signal) => {
       const types = messages.map(typeOf);
       for (const type of new Set(types)) if (isSlow(type) && !slowReaders.has(type) && !signal.aborted) addReader(type);
       const isFast = types.map((type) => !isSlow(type));
-      const outcomes = [
-        ...(await common.process(
-          messages.filter((_, index) => isFast[index]),
-          signal,
-        )),
-      ];
+      const fast = messages.filter((_, index) => isFast[index]);
+      const outcomes = [...(await common.process(fast, signal))];
       return isFast.map((wasHandled) => (wasHandled ? outcomes.shift() : undefined) ?? release);
     },
     onSettled: (job, outcome) => {

@@ -38,9 +38,10 @@ export class OrderedIntake {
         const arrivals: Arrival[] = [];
         for (const message of chunk) {
           const letterId = message.earlier?.letterId;
-          const isFirst =
+          // A redriven dead letter that holds its subject runs before the waiting events, instead of being added behind them.
+          const resumesSubject =
             letterId && (await reader.repeat(() => retryHeldEvent(database, consumer, letterId, message.body, message), signal));
-          outcomes.push(isFirst ? done : this.decodeInto(arrivals, message));
+          outcomes.push(resumesSubject ? done : this.decodeInto(arrivals, message));
         }
         if (arrivals.length > 0) await reader.repeat(() => holdEvents(database, consumer, arrivals), signal);
       }

@@ -13,7 +13,10 @@ interface PauseSwitchOptions {
   readonly onError: (error: unknown) => void;
 }
 
-/** Tracks the stored pause of a consumer. It registers as a source that never has work, so that the claim loop's poll reads the pause too. */
+/**
+ * Tracks the stored pause of a consumer. To save a statement each second, it joins the claim loop's poll as a source that never
+ * has work: `firstDue` asks when the pause ends, and `found` receives the answer.
+ */
 export class PauseSwitch implements Source {
   readonly claimMs = usualClaimMs;
   readonly hasRoom = false;
@@ -21,7 +24,7 @@ export class PauseSwitch implements Source {
   /** By the clock of `performance.now()`. */
   private endsAt = 0;
   private ending: NodeJS.Timeout | undefined;
-  /** The number of its own statements that are running. A poll that overlaps one of them may have read an outdated state. */
+  /** The number of reads and writes of the pause that are running. A poll that overlaps one may be outdated, so it is ignored. */
   private statements = 0;
   private isPollValid = false;
   private isDrained = false;

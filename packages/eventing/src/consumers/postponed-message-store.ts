@@ -28,6 +28,7 @@ export class PostponedMessageStore {
   /** Jobs in the table that are due by this time, in milliseconds since 1970, must run before new messages from the bus. */
   private behindUntil: number | undefined;
   private storing = 0;
+  /** Counts the messages, so that each has a position by which they are stored in order. */
   private arrived = 0;
 
   constructor(private readonly options: PostponedMessageStoreOptions) {}
@@ -73,7 +74,10 @@ export class PostponedMessageStore {
     this.options.events()?.expect();
   }
 
-  /** Records that all jobs due by `time` have been claimed. */
+  /**
+   * Call it when all jobs that were due by `time` have been claimed. If that includes the released messages, the bus may deliver
+   * again.
+   */
   reach(time: number): void {
     if (this.behindUntil === undefined || time < this.behindUntil || this.isStoring) return;
     this.behindUntil = undefined;
@@ -94,7 +98,7 @@ export class PostponedMessageStore {
       watchdog.progress();
       return done;
     } catch {
-      // This instance stops, or cannot use the database.
+      // This instance is stopping or cannot use the database, so the message returns to the bus.
       return release;
     } finally {
       this.storing -= 1;

@@ -46,7 +46,9 @@ export interface ConsumerDefinition {
   readonly throttleAfter?: number;
   /** Needs `places`. */
   readonly rateLimit?: RateLimit | undefined;
-  /** If present, all messages wait in eventing.jobs and are claimed from lanes. Needs `places`. */
+  /**
+   * If present, all messages wait in eventing.jobs, and are claimed by group and priority (see queue/lanes.ts). Needs `places`.
+   */
   readonly lanes?: Pick<ConsumerOptions, 'group' | 'priorityBy' | 'trackJobs'> | undefined;
 }
 
@@ -107,10 +109,9 @@ export const sourcesOf = (
   { extensions, loop, budget, wake, readsOrdered, postponed, catchUp, onTimerFailure }: SourcesOptions,
 ): readonly WorkSource[] => {
   const { patterns, ordered, timers, namedTimers, lanes, places } = definition;
-  const storeOf = ({ decode }: Work, isTimers: boolean): WorkSource['createStore'] =>
-    lanes &&
-    budget &&
-    ((options) =>
+  const storeOf = ({ decode }: Work, { isTimers }: { readonly isTimers: boolean }): WorkSource['createStore'] => {
+    if (!lanes || !budget) return undefined;
+    return (options) =>
       new LaneStore(options, {
         loop,
         group: lanes.group,
@@ -123,7 +124,8 @@ export const sourcesOf = (
         onReady: () => wake(options.table),
         onYield: () => wake(isTimers ? eventsTable : namedTimersTable),
         onError,
-      }));
+      });
+  };
   const added = extensions.flatMap(({ sources }) => sources);
   if (patterns.length === 0) return added;
   const sources: WorkSource[] = [];
@@ -146,7 +148,7 @@ export const sourcesOf = (
         (inner, { aroundTimers }) => aroundTimers?.(inner) ?? inner,
         catchUp?.aroundTimers(processorOf(namedTimers)) ?? processorOf(namedTimers),
       ),
-      createStore: storeOf(namedTimers, true),
+      createStore: storeOf(namedTimers, { isTimers: true }),
       wakesOn: 'timers',
       // Events of the timer's group may have waited for it.
       onSettled: lanes && (() => wake(eventsTable)),
@@ -155,7 +157,7 @@ export const sourcesOf = (
   sources.push({
     table: eventsTable,
     process: extensions.reduce((inner, { aroundEvents }) => aroundEvents?.(inner) ?? inner, process),
-    createStore: storeOf(definition.events, false),
+    createStore: storeOf(definition.events, { isTimers: false }),
     wakesOn: ordered ? undefined : 'queue',
     onClaimed: ({ claimedUpTo }) => postponed.reach(claimedUpTo),
   });
@@ -165,7 +167,9 @@ export const sourcesOf = (
       process,
       wakesOn: ordered ? 'queue' : undefined,
       // The next event of the subject is due now.
-      onSettled: ({ message }, outcome) => void ((!message || outcome.type === 'done') && expect(orderedTable)),
+      onSettled: ({ message }, outcome) => {
+        if (!message || outcome.type === 'done') expect(orderedTable);
+      },
     });
   return [...sources, ...added];
 };

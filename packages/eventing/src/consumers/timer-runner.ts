@@ -29,8 +29,8 @@ export class TimerRunner<Tx> {
   constructor(private readonly options: TimerRunnerOptions<Tx>) {}
 
   /**
-   * Runs a handler and then deletes its timers, in one transaction. So rows are locked in the same order as by a transaction that changes rows
-   * and then cancels a timer. The opposite order could cause a deadlock.
+   * Runs a handler and then deletes its timers, in one transaction. A user's transaction typically also changes rows first and
+   * then cancels a timer, so the opposite order could cause a deadlock.
    */
   async withTransaction(
     inbox: TransactionInbox<Tx>,
@@ -45,13 +45,10 @@ export class TimerRunner<Tx> {
         if (!first) return;
         const ids = new Set(timers.map(({ id }) => id));
         const found = events.filter(({ id }) => ids.has(id));
-        await transaction.call((tx) =>
-          handle(
-            found,
-            tx,
-            this.guardOf(timers, () => tx, false),
-          ),
-        );
+        await transaction.call((tx) => {
+          const guard = this.guardOf(timers, () => tx, { keepsRow: false });
+          return handle(found, tx, guard);
+        });
         await withRole(transaction, first.role, async ({ tx }) => {
           // The row of a timer that repeats stays for its next run.
           const fired = timers.map((timer) => ({ ...timer, keepsRow: Number(timer.repeats) === 1, mayBeReplaced: true }));
@@ -75,14 +72,12 @@ export class TimerRunner<Tx> {
     handle: (guard: KeyGuard<Tx>, onTransaction: (tx: Tx) => void) => Promise<undefined>,
   ): Promise<undefined> {
     const timer = event && (await this.find(timerOf(event)));
-    let own: Tx | undefined;
-    return (
-      timer &&
-      handle(
-        this.guardOf([timer], () => own, true),
-        (tx) => (own = tx),
-      )
-    );
+    if (!timer) return undefined;
+    let ownTx: Tx | undefined;
+    const guard = this.guardOf([timer], () => ownTx, { keepsRow: true });
+    return handle(guard, (tx) => {
+      ownTx = tx;
+    });
   }
 
   private readonly find = batched(async (timers: readonly TimerId[]) => {
@@ -91,13 +86,21 @@ export class TimerRunner<Tx> {
     return timers.map(({ id }) => byId.get(id));
   });
 
-  /** A handler may set or cancel the key of its own timer only while nobody else has done so. Otherwise it would undo their change. */
-  private guardOf(timers: readonly RunningTimer[], ownTx: () => Tx | undefined, keepsRow: boolean): KeyGuard<Tx> {
+  /**
+   * If somebody else has replaced or cancelled a running timer, its handler must not set or cancel that key, because that would
+   * undo their change. So before such a call, the guard records the timer as fired, which fails if the timer has changed.
+   */
+  private guardOf(
+    timers: readonly RunningTimer[],
+    ownTx: () => Tx | undefined,
+    { keepsRow }: { readonly keepsRow: boolean },
+  ): KeyGuard<Tx> {
     const { client, table, service } = this.options;
     const idOf = async (tx: Tx): Promise<string | undefined> =>
       (await client.queryIn<{ id: string }>(tx, { text: 'select pg_current_xact_id()::text as id' }))[0]?.id;
     return async (tx, key) => {
-      const [timer, own] = [timers.find((one) => one.key === key), ownTx()];
+      const timer = timers.find((one) => one.key === key);
+      const own = ownTx();
       if (!timer || own === undefined) return true;
       // A nested transaction is another object with the same id. The handler's own transaction may have ended by now.
       if (tx !== own && (await idOf(tx)) !== (await idOf(own).catch(() => undefined))) return true;

@@ -11,7 +11,10 @@ export const attemptsAfter = ({ attempts }: Pick<Message, 'attempts'>, outcome: 
 /** The failed attempts since the last retry delay, as carried over from postponed deliveries. */
 export const carriedAttempts = ({ postponed }: Message): number => postponed?.tries ?? 0;
 
-/** A delivery that does not count must still pass on the attempts that failed in it, or else their numbers would be used again. */
+/**
+ * If an outage ends a delivery, the delivery does not count. Attempts that failed earlier in it still do, so this adds them to
+ * the outcome. Otherwise their numbers would be used again.
+ */
 export const withFailedAttempts = (policy: RetryPolicy, outcome: Outcome, message: Message, failedAttempts: number): Outcome => {
   if (failedAttempts === 0 || outcome.type !== 'retry' || !outcome.uncounted) return outcome;
   return { ...outcome, attempts: attemptsBefore(policy, message) + failedAttempts };

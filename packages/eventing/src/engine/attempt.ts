@@ -26,10 +26,16 @@ export interface AttemptOptions {
 
 export type MessageTest = (message: Message, event: CloudEvent) => boolean;
 
-/** Keeps the event that is first in line for the caller's slot, if both that event and the slot's present one pass the test. */
+/**
+ * Reserves the next waiting event for the caller's slot, and returns it. Both that event and the slot's current one must pass
+ * `test`. See postgres/chain.ts.
+ */
 export type ReserveNext = (test: MessageTest) => CloudEvent | undefined;
 
-/** One attempt to handle an event or a batch. Its timeout only runs while a handler does, not during the library's own steps. */
+/**
+ * One attempt to handle an event or a batch. Its timeout counts only while a handler runs, and not during the library's own
+ * steps.
+ */
 export class Attempt {
   /** When the first handler began, by the clock of `performance.now()`. */
   begunAt: number | undefined;
@@ -45,7 +51,7 @@ export class Attempt {
   heldBack: number | undefined;
   /** Called when the first handler starts. */
   onStart: (() => void) | undefined;
-  /** Present while the attempt waits for a free transaction. It ends that wait. */
+  /** While the attempt waits for a free transaction, this function ends the wait. */
   stopWaiting: (() => void) | undefined;
   reserveNext: ReserveNext | undefined;
   /** What a handler of a single event is told about the earlier attempts. */
@@ -82,7 +88,7 @@ export class Attempt {
     return { consumer: this.options.name, ...(event && !other && { attempt: this.numberOf(event), ...contextOf(event) }) };
   }
 
-  /** Whether a handler runs, and does not wait for the library. */
+  /** Whether a handler is running its own code, as opposed to waiting for the library. */
   get isRunning(): boolean {
     return this.runningHandlers > 0 && this.pausedAt === undefined;
   }
@@ -151,7 +157,8 @@ export class Attempt {
   inSpan<Result>(event: CloudEvent, work: () => Result): Result {
     const span = this.spans?.get(event)?.span ?? startHandlingSpan(this.options.name, event);
     if (!span) return work();
-    (this.spans ??= new Map()).set(event, { span });
+    this.spans ??= new Map();
+    this.spans.set(event, { span });
     return span.run(work);
   }
 

@@ -20,8 +20,8 @@ export const crashed: Failed = {
  * 3. A crash counts against a suspect only while no other handler runs in the process. Only such crashes make it a dead letter.
  */
 export class Crashes {
-  /** Counts that could not be deleted during an outage. */
-  private readonly unforgotten: Uint8Array[] = [];
+  /** The keys of counts that could not be deleted during an outage. The next `forget` tries them again. */
+  private readonly undeleted: Uint8Array[] = [];
 
   constructor(private readonly counts: Pick<Inbox, 'countTry' | 'forgetTries'>) {}
 
@@ -41,15 +41,15 @@ export class Crashes {
   /** Deletes the counts of a message that the process has survived. Never rejects. */
   async forget(eventId: string, body: Uint8Array, wasAlone: boolean): Promise<void> {
     const own = wasAlone ? crashKeysOf(eventId, body) : [crashKeyOf(eventId, body)];
-    const keys = [...own, ...this.unforgotten.splice(0)];
+    const keys = [...own, ...this.undeleted.splice(0)];
     const keep = (key: Uint8Array): void => {
-      if (this.unforgotten.length < maxUnforgotten) this.unforgotten.push(key);
+      if (this.undeleted.length < maxUndeleted) this.undeleted.push(key);
     };
     await Promise.all(keys.map((key) => this.counts.forgetTries(key).catch(() => keep(key))));
   }
 }
 
-const maxUnforgotten = 100;
+const maxUndeleted = 100;
 
 /** The key of an event's count while it runs among others. It includes the id, because in a custom format events can have equal bodies. */
 export const crashKeyOf = (eventId: string, body: Uint8Array): Uint8Array => Buffer.concat([Buffer.from(eventId), body]);

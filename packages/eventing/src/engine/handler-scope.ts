@@ -1,7 +1,10 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { CloudEvent } from '../core/event.js';
 
-/** Called before a handler sets or cancels a timer. Resolves with false when the call must do nothing. */
+/**
+ * Called before a timer's handler sets or cancels a timer, and may lock that key. Resolves with false if the call must do
+ * nothing.
+ */
 export type KeyGuard<Tx> = (tx: Tx, key: string) => Promise<boolean>;
 
 interface Scope {

@@ -17,12 +17,17 @@ export interface Suspect {
 const gatherMs = 50;
 /** How long a suspect waits for running handlers. It need not grow: if the suspect crashes the process, none is running after the restart. */
 const quietMs = 2_000;
+/**
+ * How long a suspect runs alone: 2 seconds after two crashes, four times as long after each further one, and at most 12 hours.
+ */
 const periodOf = ({ count }: Suspect): number => Math.min(2_000 * 4 ** (count - 2), 12 * 3_600_000);
 
 const suspects: Suspect[] = [];
+/** The number of attempts that are running in this process. */
 let running = 0;
 let endedAt = -Infinity;
 let onQuiet: (() => void) | undefined;
+/** Present while other work is held back, which lasts until all suspects have had their turn. */
 let holding: { readonly since: number; readonly ended: Promise<void> } | undefined;
 
 /** Every attempt in the process calls this with 1 when it starts, and with -1 when it ends. */
@@ -46,10 +51,11 @@ export const isolate = (suspect: Suspect, signal: AbortSignal): Promise<void> =>
       signal.removeEventListener('abort', giveUp);
       if (ended) return ended;
       countRunning(1);
-      return (ended = suspect
+      ended = suspect
         .run(isAlone)
         .finally(() => countRunning(-1))
-        .then(resolve, reject));
+        .then(resolve, reject);
+      return ended;
     };
     const waiting = { ...suspect, run };
     const giveUp = (): void => {
@@ -76,8 +82,10 @@ const runSuspects = async (): Promise<void> => {
     const ended = suspect.run(isAlone).then(() => true);
     if (isAlone && !(await withDeadline(ended, ms, () => false))) await suspect.endAlone();
   }
-  [holding, endedAt] = [undefined, performance.now()];
+  holding = undefined;
+  endedAt = performance.now();
 };
 
+/** The suspect with the fewest crashes. */
 const firstSuspect = (): Suspect | undefined =>
   suspects.reduce<Suspect | undefined>((first, other) => (first && first.count <= other.count ? first : other), undefined);

@@ -68,9 +68,13 @@ export const throughMiddleware = async <Tx>(
     new Error(`${middleware.name ? `The middleware ${middleware.name}` : 'A middleware'} of ${call.consumer} ${what}`);
   const state: { running?: Promise<void>; refused?: Promise<never>; hasEnded?: true } = {};
   const next = (): Promise<void> => {
-    if (state.hasEnded) return owned(Promise.reject(misuse('called next() after it had returned')));
-    if (state.running) return (state.refused = owned(Promise.reject(misuse('called next() twice'))));
-    return (state.running = owned(throughMiddleware(inner, call, handle)));
+    if (state.hasEnded) return markHandled(Promise.reject(misuse('called next() after it had returned')));
+    if (state.running) {
+      state.refused = markHandled(Promise.reject(misuse('called next() twice')));
+      return state.refused;
+    }
+    state.running = markHandled(throughMiddleware(inner, call, handle));
+    return state.running;
   };
   try {
     await middleware(call, next);
@@ -83,8 +87,8 @@ export const throughMiddleware = async <Tx>(
   await state.refused;
 };
 
-/** A middleware may drop the promise of `next`. Its rejection must not end the process. */
-const owned = <Result>(promise: Promise<Result>): Promise<Result> => {
+/** A middleware might never await `next`, and an unhandled rejection would then end the process. */
+const markHandled = <Result>(promise: Promise<Result>): Promise<Result> => {
   promise.catch(() => undefined);
   return promise;
 };

@@ -12,7 +12,10 @@ export const requeued = (message: Message, failedAttempts: number): Outcome => {
   return { type: 'release', postponement: { ms: 0, postponed } };
 };
 
-/** What happens to a message whose handler has thrown RetryAfter, after `failedAttempts` in this delivery. */
+/**
+ * What happens to a message whose handler has thrown RetryAfter. `failedAttempts` have failed before in this delivery, and any
+ * such failure starts the count of postponements again.
+ */
 export const afterRetryAfter = (policy: RetryPolicy, error: RetryAfter, failedAttempts: number, message: Message): Outcome => {
   const times = (failedAttempts > 0 ? 0 : (message.postponed?.times ?? 0)) + 1;
   const isCounted = times >= maxPostponements;

@@ -9,6 +9,7 @@ export interface PrefetchOptions {
 
 /** The current load of a consumer. */
 export interface Load {
+  /** Messages that have arrived, and are not settled yet. */
   readonly held: number;
   /** Messages that wait for an earlier one of their subject. */
   readonly following: number;
@@ -40,7 +41,8 @@ export class Prefetch {
     private readonly onChange: () => void,
   ) {
     const { concurrency, batchSize, prefetch } = options;
-    this.value = this.min = prefetch ?? Math.min(2 * concurrency * batchSize, limits.highest);
+    this.min = prefetch ?? Math.min(2 * concurrency * batchSize, limits.highest);
+    this.value = this.min;
     this.max = prefetch ?? Math.max(this.min, limits.usual);
   }
 
@@ -48,7 +50,7 @@ export class Prefetch {
   arrived(bytes: number, load: Load): void {
     this.averageBytes = ((this.averageBytes ?? bytes) * 15 + bytes) / 16;
     this.bytesOfOthers = load.bytesOfOthers ?? 0;
-    if (this.value >= 2 * this.fitting) this.change(this.value);
+    if (this.value >= 2 * this.maxByMemory) this.change(this.value);
     else this.fillEmptySlots(load);
   }
 
@@ -56,7 +58,7 @@ export class Prefetch {
   count(messages: number, load: Load): void {
     if (this.finished === 0) this.since = performance.now();
     this.finished += messages;
-    if (this.value < this.max && this.finished >= 2 * this.value) this.grow(this.measured);
+    if (this.value < this.max && this.finished >= 2 * this.value) this.grow(this.messagesPerWindow);
     else this.fillEmptySlots(load);
   }
 
@@ -64,16 +66,18 @@ export class Prefetch {
   review(load: Load): void {
     this.fillEmptySlots(load);
     if (performance.now() - this.since < windowMs) return;
-    const needed = this.measured + 2 * load.following;
+    const needed = this.messagesPerWindow + 2 * load.following;
     if (needed <= this.value / 2) this.change(needed);
     this.finished = 0;
   }
 
-  private get measured(): number {
+  /** How many messages the consumer finishes in 2 seconds at its present rate. */
+  private get messagesPerWindow(): number {
     return (this.finished * windowMs) / Math.max(1, performance.now() - this.since);
   }
 
-  private get fitting(): number {
+  /** How many messages of the average size fit into the memory that other consumers leave. Two per slot are always allowed. */
+  private get maxByMemory(): number {
     const { concurrency, prefetch } = this.options;
     return (
       prefetch ??
@@ -81,17 +85,21 @@ export class Prefetch {
     );
   }
 
-  /** Up to a quarter of the prefetch can be taken up by acknowledgements that have not reached the broker yet. */
+  /**
+   * If slots are free although the prefetch is full, the held messages are waiting behind others of their subjects, so this
+   * fetches more. Three quarters count as full, because the broker may not have received the latest acknowledgements yet.
+   */
   private fillEmptySlots({ held, following, hasFreeSlot }: Load): void {
     if (hasFreeSlot && following > 0 && held >= 0.75 * this.value && held < this.max) this.grow(2 * this.value);
   }
 
+  /** Grows only if the number can at least double, or reach its maximum. */
   private grow(wanted: number): void {
-    if (Math.min(wanted, this.fitting) >= Math.min(2 * this.value, this.max)) this.change(wanted);
+    if (Math.min(wanted, this.maxByMemory) >= Math.min(2 * this.value, this.max)) this.change(wanted);
   }
 
   private change(wanted: number): void {
-    const value = Math.min(Math.max(Math.round(wanted), this.min), this.max, this.fitting);
+    const value = Math.min(Math.max(Math.round(wanted), this.min), this.max, this.maxByMemory);
     if (value === this.value) return;
     this.value = value;
     this.onChange();

@@ -51,6 +51,7 @@ export const createProcessor = (options: ProcessorOptions): Processor => {
   return processorOfBatches(scheduler, { ...workOf(options), onOutcome }, longestDeliveryMs);
 };
 
+/** The default of `throttleAfter`. */
 export const batchesThrottleAfter = 10;
 
 /** Handlers that run inside an `Inbox`. They are fast, and one statement writes a whole batch. */

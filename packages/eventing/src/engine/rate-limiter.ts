@@ -49,11 +49,13 @@ interface Waiter<Work> {
 const milliseconds = { lease: 3_000, longestWait: 4_000, shared: 250, report: 100 };
 
 /**
- * Lets at most `max` calls begin in any `perMs`, over all instances.
+ * Lets at most `max` calls begin in any window of `perMs`, across all instances.
  *
- * - There are `max` tokens. A token is taken from before its call begins until `perMs` after that, however late the call begins.
- * - An instance holds a token by a lease, and reports when it has used it. Without a report, the token counts as used at the end of the lease.
- * - Only durations pass between an instance and the database, so their clocks may differ. Latency only makes a token count for longer.
+ * - There are `max` tokens, and each call needs one. A token becomes free again `perMs` after its call has begun.
+ * - An instance leases tokens from the database, and reports when it has used them. If no report comes, for example after a
+ *   crash, a token counts as used at the end of its lease.
+ * - An instance and the database exchange only durations, so their clocks may differ. Latency only makes a token count for
+ *   longer.
  */
 export class RateLimiter<Work> {
   private readonly waiters: Waiter<Work>[] = [];
@@ -62,10 +64,12 @@ export class RateLimiter<Work> {
   private readonly signal = new Signal();
   /** Calls of `askNow` that wait for the next request. */
   private readonly asking: ((ms: number) => void)[] = [];
+  /** The number of calls that have begun since the last request. */
   private begun = 0;
   /** All times are by the clock of `performance.now()`. */
   private begunAt = 0;
   private leaseEndsAt = 0;
+  /** When it is worth asking for tokens again. */
   private freeAt = 0;
   private requestAt = Infinity;
   private failures = 0;
@@ -83,7 +87,7 @@ export class RateLimiter<Work> {
   take(work: Work, handlerCalls: number, isUrgent = false): Promise<Permit | undefined> {
     return new Promise((resolve) => {
       this.waiters.push({ work, handlerCalls: Math.min(handlerCalls, this.options.max), isUrgent, resolve });
-      this.plan(this.freeAt - performance.now());
+      this.requestIn(this.freeAt - performance.now());
     });
   }
 
@@ -98,7 +102,7 @@ export class RateLimiter<Work> {
     if (!this.running) return Promise.resolve(0);
     return new Promise((resolve) => {
       this.asking.push(resolve);
-      this.plan(0);
+      this.requestIn(0);
     });
   }
 
@@ -114,7 +118,8 @@ export class RateLimiter<Work> {
     return this.waiters.find((waiter) => waiter.isUrgent === isUrgent) ?? this.waiters[0];
   }
 
-  private plan(ms: number): void {
+  /** Schedules the next request to the database, unless one is due sooner. */
+  private requestIn(ms: number): void {
     const at = performance.now() + ms;
     if (at >= this.requestAt) return;
     this.requestAt = at;
@@ -123,7 +128,9 @@ export class RateLimiter<Work> {
   }
 
   private async run(): Promise<void> {
-    for (await Promise.resolve(); this.requestAt < Infinity;) {
+    // Calls of `take` in the same tick share the first request.
+    await Promise.resolve();
+    while (this.requestAt < Infinity) {
       const ms = this.requestAt - performance.now();
       if (ms > 0 && !this.isDraining) await this.signal.wait(Math.ceil(ms));
       else await this.request();
@@ -135,7 +142,7 @@ export class RateLimiter<Work> {
     const { tokens, max, perMs, onFull, onError } = this.options;
     const { begun, waiters } = this;
     const asking = this.asking.splice(0);
-    let fullMs = 0;
+    let blockedMs = 0;
     const sentAt = performance.now();
     const wanted = Math.min(max, sum(waiters.map(({ handlerCalls }) => handlerCalls)));
     const asked = {
@@ -146,32 +153,36 @@ export class RateLimiter<Work> {
       leaseMs: milliseconds.lease,
     };
     this.dropExpired();
-    [this.requestAt, this.begun, this.freeAt] = [Infinity, 0, 0];
+    this.requestAt = Infinity;
+    this.begun = 0;
+    this.freeAt = 0;
     try {
       const { granted, nextMs, isShared } = await tokens({ ...asked, held: sum(this.permits.values()) });
       this.dropExpired();
-      [this.leaseEndsAt, this.failures] = [sentAt + milliseconds.lease, 0];
+      this.leaseEndsAt = sentAt + milliseconds.lease;
+      this.failures = 0;
       this.grant(granted);
       if (granted < wanted) {
         const sharedMs = isShared ? Math.min(Math.max(perMs / 4, 5), milliseconds.shared) : Infinity;
         this.freeAt = performance.now() + Math.min(nextMs, sharedMs, milliseconds.longestWait);
-        if (this.permits.size === 0 && this.begun === 0) fullMs = nextMs;
+        if (this.permits.size === 0 && this.begun === 0) blockedMs = nextMs;
         onFull();
       }
     } catch (error) {
       this.begun += begun;
-      this.freeAt = performance.now() + pauseBefore((this.failures += 1), 1);
+      this.failures += 1;
+      this.freeAt = performance.now() + pauseBefore(this.failures, 1);
       onError(error);
     }
-    for (const resolve of asking) resolve(fullMs);
+    for (const resolve of asking) resolve(blockedMs);
     if (this.isDraining) return;
-    if (this.waiters.length > 0) this.plan(this.freeAt - performance.now());
-    if (this.permits.size > 0) this.plan(milliseconds.lease / 3);
+    if (this.waiters.length > 0) this.requestIn(this.freeAt - performance.now());
+    if (this.permits.size > 0) this.requestIn(milliseconds.lease / 3);
   }
 
   private grant(tokens: number): void {
     let left = tokens;
-    for (let { next } = this; next && next.handlerCalls <= left; { next } = this) {
+    for (let next = this.next; next && next.handlerCalls <= left; next = this.next) {
       this.waiters.splice(this.waiters.indexOf(next), 1);
       left -= next.handlerCalls;
       next.resolve(this.permitOf(next.handlerCalls));
@@ -207,7 +218,7 @@ export class RateLimiter<Work> {
 
   /** Schedules a report. Calls that are reported together all count from the time of the last one. */
   private report(): void {
-    this.plan(Math.min(this.options.perMs / 100, milliseconds.report));
+    this.requestIn(Math.min(this.options.perMs / 100, milliseconds.report));
   }
 
   private dropExpired(): void {

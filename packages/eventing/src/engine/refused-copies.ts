@@ -1,9 +1,9 @@
 import type { Problem } from '../core/ports.js';
 
-/** A receiver tries again within this time. */
+/** A receiver repeats a refused write within this time, so an older refusal has been resolved. */
 const recentMs = 15_000;
 
-/** Remembers where the retries and dead letters of a consumer cannot be stored. */
+/** Remembers the queues and tables that refuse a consumer's retries or dead letters, so that `status()` can report them. */
 export class RefusedCopies {
   private readonly refusals = new Map<string, { readonly error: unknown; readonly at: number }>();
 

@@ -21,8 +21,8 @@ export interface SchedulerOptions extends AttemptRunnerOptions {
   /** Failed events in a row after which events are handled one by one, with a growing pause before each. */
   readonly throttleAfter: number;
   /**
-   * Whether a message whose handler timed out skips its immediate retries, each of which would hold up other work for as long again. The
-   * timeout is a problem of the consumer until the message is handled or dead-lettered.
+   * If true, a message whose handler timed out skips its immediate retries, because each would hold up other work for as long
+   * again. `status()` reports the timeout until the message is handled or dead-lettered.
    */
   readonly defersTimeouts?: boolean | undefined;
   /** How many calls of `run` overlap. Default 1. */
@@ -149,7 +149,7 @@ export class Scheduler {
     await this.inFlight.finishEach(tasks, ({ message }) => afterRetryAfter(policy, retryAfter, failedAttempts, message));
   }
 
-  /** Each event gets its own delay, so that they do not form the same batch again. */
+  /** Each event gets its own random delay, so that the events do not form the same batch again. */
   private retryAfterOutage({ tasks, failedAttempts }: Delivery, error: unknown): Promise<void> {
     const { policy } = this.options;
     return this.inFlight.finishEach(tasks, ({ message }) =>

@@ -38,8 +38,8 @@ interface Waiting {
   wasReserved?: true;
 }
 
-/** The messages of a slot. */
-interface Taken {
+/** An occupied slot, with the messages that it has taken. */
+interface Slot {
   readonly tasks: DecodedTask[];
   readonly subjects: string[];
   /** On the clock of `performance.now()`. */
@@ -78,9 +78,9 @@ export class Slots implements Load {
   private readonly watched = new WeakSet<AbortSignal>();
   private readonly bytes = { waiting: waitingBytes.share(), running: runningBytes.share() };
   private waiting = 0;
-  private readonly occupied = new Set<Taken>();
+  private readonly occupied = new Set<Slot>();
   /** Subjects that have left `ready` for a slot that is about to become free. See postgres/chain.ts. */
-  private readonly reserved = new Map<Taken, { readonly subject: string; readonly expiry: NodeJS.Timeout }>();
+  private readonly reserved = new Map<Slot, { readonly subject: string; readonly expiry: NodeJS.Timeout }>();
   /** Whether a call of `fill` is scheduled, in which case slots must stay free until then. */
   private isFillPending = false;
   private lacksMemory = false;
@@ -113,6 +113,7 @@ export class Slots implements Load {
     return this.options.scheduler.inFlight.held;
   }
 
+  /** The number of messages that wait behind an earlier message of their subject. */
   get following(): number {
     return Math.max(0, this.waiting - this.ready.timers.length - this.ready.events.length - this.reserved.size);
   }
@@ -142,7 +143,10 @@ export class Slots implements Load {
     return [...this.occupied].flatMap(({ takenAt, subjects }) => (takenAt < time ? subjects : []));
   }
 
-  /** If any subject has waited for a slot since before `time`, releases all subjects that are waiting for a slot, so that they keep their order. */
+  /**
+   * If a subject has waited for a slot since before `time`, this instance is overloaded, so it releases its waiting messages to
+   * other instances. It releases all subjects that are waiting for a slot, so that they keep their order.
+   */
   shed(time: number): void {
     const { timers, events } = this.ready;
     const hasWaited = (subject: string): boolean => (this.subjects.get(subject)?.[0]?.readyAt ?? Infinity) < time;
@@ -180,8 +184,10 @@ export class Slots implements Load {
       const earlier = this.subjects.get(subject);
       this.waiting += 1;
       this.bytes.waiting.add(length);
-      if (earlier?.push(waiting) === 1) waiting.readyAt = performance.now();
-      if (!earlier) {
+      if (earlier) {
+        if (earlier.length === 0) waiting.readyAt = performance.now();
+        earlier.push(waiting);
+      } else {
         this.subjects.set(subject, [waiting]);
         this.lineUp(subject);
         this.scheduleFill();
@@ -196,9 +202,13 @@ export class Slots implements Load {
     return task;
   }
 
+  /** Puts a subject at the end of the line for a slot, or forgets it if none of its messages is waiting. */
   private lineUp(subject: string): void {
     const next = this.subjects.get(subject)?.[0];
-    if (!next) return void this.subjects.delete(subject);
+    if (!next) {
+      this.subjects.delete(subject);
+      return;
+    }
     next.readyAt = performance.now();
     this.ready[next.task.work.isUrgent ? 'timers' : 'events'].push(subject);
   }
@@ -211,10 +221,12 @@ export class Slots implements Load {
   }
 
   private readonly fillNow = (): void => {
-    this.isFillPending = this.lacksMemory = false;
+    this.isFillPending = false;
+    this.lacksMemory = false;
     this.fill();
   };
 
+  /** Gives waiting messages to the free slots. */
   private fill(): void {
     const { scheduler, timerPriority, batchSize } = this.options;
     const { timers, events } = this.ready;
@@ -235,9 +247,9 @@ export class Slots implements Load {
   }
 
   /** Takes the messages for one slot. All slots of the process share the memory budget of one batch, but each can always take one message. */
-  private take(ready: string[]): Taken {
+  private take(ready: string[]): Slot {
     const { batchSize, scheduler } = this.options;
-    const taken: Taken = { tasks: [], subjects: [], takenAt: performance.now(), bytes: 0, group: undefined };
+    const taken: Slot = { tasks: [], subjects: [], takenAt: performance.now(), bytes: 0, group: undefined };
     const isOfGroup = ({ group }: Waiting): boolean => taken.tasks.length === 0 || group === taken.group;
     const fits = ({ task }: Waiting): boolean => {
       if (taken.tasks.length === 0) return true;
@@ -246,16 +258,17 @@ export class Slots implements Load {
       return taken.tasks.length < batchSize && task.work === taken.tasks[0]?.task.work && hasMemory;
     };
     // Subjects of other groups are skipped, and keep their turn.
-    for (let passed = 0; ;) {
-      const subject = ready[passed];
+    let skipped = 0;
+    for (;;) {
+      const subject = ready[skipped];
       const list = subject === undefined ? undefined : this.subjects.get(subject);
       if (subject === undefined || !list || (list[0] && !fits(list[0]))) return taken;
       if (list[0] && !isOfGroup(list[0])) {
-        passed += 1;
+        skipped += 1;
         continue;
       }
-      if (passed === 0) ready.shift();
-      else ready.splice(passed, 1);
+      if (skipped === 0) ready.shift();
+      else ready.splice(skipped, 1);
       taken.subjects.push(subject);
       for (let next = list[0]; next && fits(next) && isOfGroup(next); next = list[0]) {
         taken.group = next.group;
@@ -268,7 +281,7 @@ export class Slots implements Load {
     }
   }
 
-  private reserveNext(taken: Taken, present: DecodedTask, test: MessageTest): CloudEvent | undefined {
+  private reserveNext(taken: Slot, present: DecodedTask, test: MessageTest): CloudEvent | undefined {
     const { timers, events } = this.ready;
     const [subject] = events;
     if (subject === undefined || timers.length > 0 || this.isSaturated || this.reserved.has(taken)) return undefined;
@@ -287,7 +300,7 @@ export class Slots implements Load {
   }
 
   /** Puts the subject first in line again. */
-  private endReservation(taken: Taken): void {
+  private endReservation(taken: Slot): void {
     const reservation = this.reserved.get(taken);
     if (!reservation) return;
     clearTimeout(reservation.expiry);
@@ -295,7 +308,7 @@ export class Slots implements Load {
     this.ready.events.unshift(reservation.subject);
   }
 
-  private free(taken: Taken): void {
+  private free(taken: Slot): void {
     const { tasks, subjects, takenAt, bytes } = taken;
     const { prefetch, onSaturation, onFinished } = this.options;
     this.occupied.delete(taken);
@@ -306,7 +319,8 @@ export class Slots implements Load {
       if (isLate(task.deadline)) this.release(() => true, [this.subjects.get(event.subject) ?? []]);
     for (const subject of subjects) this.lineUp(subject);
     if (this.isSaturated) {
-      [this.isSaturated, this.isFillPending] = [false, true];
+      this.isSaturated = false;
+      this.isFillPending = true;
       setTimeout(this.fillNow, refillMs).unref();
       onSaturation();
     }
@@ -316,7 +330,7 @@ export class Slots implements Load {
     if (tasks.length > 0) prefetch.count(tasks.length, this);
   }
 
-  private fail(taken: Taken, error: unknown): void {
+  private fail(taken: Slot, error: unknown): void {
     this.options.onError(error);
     for (const { task } of taken.tasks) this.options.scheduler.inFlight.settle(task, release);
     this.free(taken);

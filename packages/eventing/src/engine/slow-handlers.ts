@@ -3,7 +3,10 @@ import type { Problem } from '../core/ports.js';
 import type { Attempt, HandlerTimeout } from './attempt.js';
 
 const slowMs = 60_000;
-/** How long a timeout is reported, in case another instance gets the retry. It covers the last default delay and another timeout. */
+/**
+ * If another instance gets the retry, this instance never learns how it ended, so a timeout is reported only for this long. That
+ * covers the last default delay and a second timeout.
+ */
 const timeoutReportMs = 150_000;
 
 /** Reports the handlers of a consumer that run for long, and those that timed out and wait for their retry. */

@@ -82,7 +82,10 @@ export class TasksInFlight {
     );
   }
 
-  /** Settles messages that the process has survived. Returns a promise only when there are counts of crashes to delete first. */
+  /**
+   * Settles messages after their handlers have run. A redelivered message has a crash count, which is deleted first, and only
+   * then does this return a promise.
+   */
   finish(tasks: readonly DecodedTask[], outcome: Outcome): Promise<void> | undefined {
     const forgetting: Promise<void>[] = [];
     for (const { task, event, isSuspect = false } of tasks) {
@@ -97,6 +100,7 @@ export class TasksInFlight {
     await Promise.all(tasks.map(async (one) => this.finish([one], outcomeOf(one.task))));
   }
 
+  /** Hands a message's outcome back to its bus or table. A second call for the same message does nothing. */
   settle(task: Task, decided: Outcome, event?: CloudEvent): void {
     const { resolve, work } = task;
     if (!resolve) return;
@@ -113,7 +117,10 @@ export class TasksInFlight {
     task.work.onOutcome?.(outcome, event);
   }
 
-  /** The outcome of a message that this instance stops handling after `failedAttempts`. It returns to the bus only if it cannot be stored. */
+  /**
+   * The outcome for a message that this instance stops handling after `failedAttempts`. The message moves to PostgreSQL with its
+   * counts if that is possible, and otherwise returns to the bus.
+   */
   returned({ message, deadline }: Task, failedAttempts = 0): Outcome {
     const { pause, watchdog } = this.options;
     if (!pause || watchdog?.isSuspended) return release;

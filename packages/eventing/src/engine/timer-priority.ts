@@ -14,7 +14,10 @@ export class TimerPriority {
   private readonly maxLead: number;
   private readonly inFlight = { timers: 0, events: 0 };
 
-  /** `maxAttemptsAtOnce` is how many attempts can start before a slot is assigned again. No more than those are made up for later. */
+  /**
+   * `maxAttemptsAtOnce` is how many attempts can start before a slot is assigned again. It limits the lead, so neither kind saves
+   * up turns.
+   */
   constructor(maxAttemptsAtOnce: number) {
     this.maxLead = costs.event * (maxAttemptsAtOnce + 1);
   }

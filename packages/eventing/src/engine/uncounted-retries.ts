@@ -6,10 +6,11 @@ import type { DecodedTask } from './tasks.js';
 
 // A message that fails through no fault of its own is retried without using up a delay of its policy.
 
+/** A delay between `min` and `max` milliseconds counts as short. If the policy has no such delay, `otherwise` is used. */
 const short = { min: 100, max: 14_500, otherwise: 5_000 };
 /** With its jitter, the longest pause is still a short delay. */
 const growing = { min: 100, max: 12_000, jitter: 0.2 };
-const excusedMs = 600_000;
+const gracePeriodMs = 600_000;
 
 /** The message could not be handled, but not by its own fault. It is retried soon, and the delivery does not count. */
 export const afterOutage = (policy: Pick<RetryPolicy, 'delays' | 'jitter'>, error: unknown): Failed => ({
@@ -43,11 +44,14 @@ export const failuresOf = ({ task: { message }, event }: DecodedTask): Failures 
   return isDefaultTimer ? { failedDeliveries: message.failedDeliveries, firstFailedAt: new Date(event.time) } : message;
 };
 
-/** An unknown type and a failure of the library's bookkeeping are excused for 10 minutes. Then they count, because the cause may be permanent. */
+/**
+ * If an instance does not know a type, or the library cannot record a success, the failure uses up no attempt for 10 minutes.
+ * After that it does, because the cause may be permanent.
+ */
 export const isInGracePeriod = (policy: RetryPolicy, { failedDeliveries, firstFailedAt = new Date() }: Failures): boolean => {
   // Time spent in the retry delays of earlier failures does not count as waiting.
   const delayedMs = longestRetryMs({ ...policy, delays: policy.delays.slice(0, failedDeliveries) });
-  return Date.now() - firstFailedAt.getTime() < delayedMs + excusedMs;
+  return Date.now() - firstFailedAt.getTime() < delayedMs + gracePeriodMs;
 };
 
 /**

@@ -55,13 +55,15 @@ export class Watchdog {
   /** Call this before the consumer takes on work. */
   begin(): void {
     if (this.options.isBusy() || this.isSuspended || this.hasJustFailed) return;
-    this.waitingSince = this.workedAt = performance.now();
+    this.workedAt = performance.now();
+    this.waitingSince = this.workedAt;
     this.hasProbeFailed = false;
   }
 
   /** Records that work has finished, or was deliberately postponed. */
   progress(): void {
-    this.progressAt = this.workedAt = performance.now();
+    this.workedAt = performance.now();
+    this.progressAt = this.workedAt;
     this.hasProbeFailed = false;
   }
 
@@ -110,7 +112,9 @@ export class Watchdog {
     return `${this.options.name} cannot use the database. It has released its events, and will take no more until the database works again. ${this.lastError}`;
   }
 
-  /** Call it only while no handler runs. */
+  /**
+   * Reports a stall. Call it only while no handler is running, because work that waits behind a running handler is not stalled.
+   */
   problems(): readonly Problem[] {
     const isWaiting = this.isSuspended || this.hasJustFailed || this.options.isBusy();
     const since = Math.min(isWaiting ? this.waitingSince : Infinity, ...this.backlogs.values());

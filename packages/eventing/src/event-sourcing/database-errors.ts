@@ -23,7 +23,7 @@ export class NameConflict extends Error {
   }
 }
 
-// 22012: the transaction of a fired timer that was cancelled meanwhile.
+// A unique violation, a serialization failure, a deadlock, and the division by zero of `failUnless` in transaction.ts.
 const conflict = /^(23505|40001|40P01|22012)$/;
 const unstorable = /^(22021|22P05)$/;
 // 22P02 is any malformed value. Among our parameters that is only JSON with half of a surrogate pair.

@@ -47,6 +47,7 @@ export const withMigrationLock = async (
 /** An idle transaction keeps no snapshot if its level is `read committed` and its last statement had no parameters. */
 const tryLock = async (client: pg.PoolClient): Promise<boolean> => {
   await client.query('begin isolation level read committed; set local idle_in_transaction_session_timeout = 0');
+  // The statement returns a row if it got the lock.
   const { rowCount } = await client.query(`select where pg_try_advisory_xact_lock(${migrationLock})`);
   if (rowCount === 0) await client.query('rollback');
   return rowCount !== 0;

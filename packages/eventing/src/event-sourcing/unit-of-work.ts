@@ -80,7 +80,7 @@ export class PostgresUnitOfWork extends Inbox {
   async run<T>(work: (transaction: Transaction) => Promise<T>): Promise<T> {
     const ambient = this.ambient.getStore();
     if (ambient) return join(ambient.transaction, work);
-    let late = Infinity;
+    let givesUpAt = Infinity;
     for (let conflicts = 0; ; conflicts += 1) {
       // A second conflict suggests heavy contention, so back off.
       if (conflicts > 1) await sleep(pauseBefore(conflicts, Math.random(), { first: 1, longest: 256 }));
@@ -93,8 +93,8 @@ export class PostgresUnitOfWork extends Inbox {
       } catch (error) {
         transaction.isClosed = true;
         if (!(error instanceof ConcurrencyConflict)) throw error;
-        late = Math.min(late, performance.now() + longestConflictMs);
-        if (performance.now() >= late)
+        givesUpAt = Math.min(givesUpAt, performance.now() + longestConflictMs);
+        if (performance.now() >= givesUpAt)
           throw new DomainError('unavailable', 'concurrent_update', 'too many concurrent updates, try again', { cause: error });
       }
     }
@@ -309,7 +309,9 @@ const withoutRepeats = (
   const known = new Set(handled.map(eventKey));
   return events.filter((event) => {
     const key = eventKey(event);
-    return !known.has(key) && known.add(key);
+    if (known.has(key)) return false;
+    known.add(key);
+    return true;
   });
 };
 

@@ -49,7 +49,8 @@ export const isRead = (cursor: LogCursor, { transactionId, position }: LogPlace)
 
 /** Whether snapshot `a` was taken after `b`, and shows more. */
 export const isLater = (a: string, b: string): boolean => {
-  const [first, second] = [parseSnapshot(a), parseSnapshot(b)];
+  const first = parseSnapshot(a);
+  const second = parseSnapshot(b);
   if (first.xmax !== second.xmax) return first.xmax > second.xmax;
   return first.running.length < second.running.length;
 };
@@ -70,21 +71,18 @@ const isSnapshot = (text: string): boolean => {
 
 /** Parses the text of formatCursor, and `TRANSACTION-POSITION` of earlier versions. Returns undefined for any other text. */
 export const parseCursor = (text: string): LogCursor | undefined => {
-  const [first = '', second, third] = text.split('-');
-  const parts = text.split('-').length;
-  if (parts === 1 && isSnapshot(first)) return cursorAt(first);
-  if (
-    parts === 3 &&
-    isSnapshot(first) &&
-    isSnapshot(second ?? '') &&
-    isLater(second ?? '', first) &&
-    /^\d{1,18}$/.test(third ?? '')
-  )
-    return { last: first, next: second ?? '', position: third ?? '' };
-  return parts === 2 && /^\d{1,18}$/.test(first) && /^\d{1,18}$/.test(second ?? '')
-    ? cursorAfter(first, second ?? '')
-    : undefined;
+  const parts = text.split('-');
+  if (parts.length === 1) return isSnapshot(text) ? cursorAt(text) : undefined;
+  if (parts.length === 2) {
+    const [transactionId = '', position = ''] = parts;
+    return isDecimal(transactionId) && isDecimal(position) ? cursorAfter(transactionId, position) : undefined;
+  }
+  const [last = '', next = '', position = ''] = parts;
+  const isValid = parts.length === 3 && isSnapshot(last) && isSnapshot(next) && isLater(next, last) && isDecimal(position);
+  return isValid ? { last, next, position } : undefined;
 };
+
+const isDecimal = (text: string): boolean => /^\d{1,18}$/.test(text);
 
 /** Earlier versions read in the order of transaction ids. Their cursor is the last id and its last position. */
 const cursorAfter = (transactionId: string, position: string): LogCursor => {

@@ -28,7 +28,7 @@ const batchSize = 500;
 // Reading pauses when the JSON of the unconfirmed events reaches this size.
 const maxBytes = 32 * 1024 * 1024;
 // Reading pauses when this many events were published after the first unconfirmed one. Up to then, a failing service does not delay others.
-const longestSpan = 20_000;
+const maxSpan = 20_000;
 // The checkpoint moves after this many rows of other services, because every count of the backlog starts there.
 const maxUnstoredRows = 2_000;
 
@@ -62,7 +62,8 @@ export class LogPublisher {
 
   constructor(private readonly options: LogPublisherOptions) {
     const { lease, bus, tables, onError } = options;
-    this.read = this.written = lease.start;
+    this.read = lease.start;
+    this.written = lease.start;
     this.prefix = new ConfirmedPrefix(lease.start);
     this.refusals = new Refusals(lease, (event) => this.publishAgain(event), onError);
     this.awaitsHandlers = confirmsWhenHandled(bus);
@@ -90,13 +91,14 @@ export class LogPublisher {
 
   private async publishAll(): Promise<void> {
     const { signal, mayPublish, timeLeft, onProgress } = this.options;
-    // When asked to stop, publishes what was committed before: all pages up to a mark that is taken after that.
-    let isLast = false;
+    // Once the relay is asked to stop, it finishes one more read of the log, which covers everything that was committed until
+    // then.
+    let isLastRead = false;
     while (this.canPublish()) {
       await this.refusals.retryDue((retrying) => this.track(retrying.finally(() => signal.notify())));
       const room = this.room();
       this.isFull = room === 0;
-      if (!this.read.next) isLast = timeLeft() < Infinity;
+      if (!this.read.next) isLastRead = timeLeft() < Infinity;
       const page = await this.readNext(room);
       if (page.entries.length > 0 && !(await mayPublish())) return;
       await this.refusals.store();
@@ -104,11 +106,11 @@ export class LogPublisher {
         const held = await this.refusals.holdLater(page.entries);
         const copied = this.failures.length === 0 ? await this.copy(page, held) : undefined;
         if (this.failures.length > 0) return; // a failed event must be published before later ones of its subject
-        const wasWithin = this.read.next !== undefined;
+        const wasInLongRead = this.read.next !== undefined;
         this.publish(page, held, copied);
         if (this.prefix.span === 0) onProgress();
-        if (isLast && !this.read.next) return;
-        if (wasWithin || this.read.next) continue;
+        if (isLastRead && !this.read.next) return;
+        if (wasInLongRead || this.read.next) continue;
       }
       if (this.awaitsHandlers) onProgress();
       await signal.waitForMore(page.found);
@@ -126,7 +128,7 @@ export class LogPublisher {
    * overtake them.
    */
   private room(): number {
-    if (this.heldBytes >= maxBytes || this.prefix.span >= longestSpan) return 0;
+    if (this.heldBytes >= maxBytes || this.prefix.span >= maxSpan) return 0;
     return Math.max(0, Math.min(batchSize, this.options.bus.window - this.subjects.size));
   }
 
@@ -151,7 +153,7 @@ export class LogPublisher {
       limit,
       skipsInternal: true,
       beside: this.options.tables?.revision,
-      goesOn: () => timeLeft() > 0,
+      shouldContinue: () => timeLeft() > 0,
       ...(isDue ? { also } : {}),
     };
     const page = await readLog(database, query).finally(() => clearInterval(renewal));
@@ -161,7 +163,10 @@ export class LogPublisher {
       this.read !== lease.start && before.origin === page.mark.origin && isLater(before.snapshot, page.mark.snapshot);
     if (page.origin !== lease.origin || hasGoneBack || (isDue && page.changed === 0)) throw new LeaseLost();
     if (moved) onProgress();
-    if (isDue) [this.written, this.renewedAt] = [head, now];
+    if (isDue) {
+      this.written = head;
+      this.renewedAt = now;
+    }
     return page;
   }
 
@@ -174,14 +179,15 @@ export class LogPublisher {
     if (!tables) return undefined;
     const entries = page.entries.filter(({ position, event }) => !held.has(position) && !this.refusals.unstoredOf(event.subject));
     if (entries.length === 0) return undefined;
-    const mayPass = this.hasOnlyTables && this.prefix.span === 0 && entries.length + held.size === page.entries.length;
+    const mayMoveCheckpoint = this.hasOnlyTables && this.prefix.span === 0 && entries.length + held.size === page.entries.length;
     const fenceOf = (isWhole: boolean) => (parameter: Parameter) =>
-      lease.renewal(parameter, mayPass && isWhole ? page.reached : undefined);
+      lease.renewal(parameter, mayMoveCheckpoint && isWhole ? page.reached : undefined);
     const events = entries.map(({ event }) => event);
     const copied = await tables.copy(events, page.beside, fenceOf);
     if (!copied) throw new LeaseLost();
-    if (mayPass && !copied.some((one) => one instanceof RefusedEvent)) {
-      [this.written, this.renewedAt] = [page.reached, performance.now()];
+    if (mayMoveCheckpoint && !copied.some((one) => one instanceof RefusedEvent)) {
+      this.written = page.reached;
+      this.renewedAt = performance.now();
       onProgress();
     }
     return new Map(entries.map((entry, index) => [entry, copied[index]]));
@@ -206,8 +212,8 @@ export class LogPublisher {
     }
     // The checkpoint also passes events of other services in this database. Otherwise the next start would read them again.
     this.unstoredRows += seen;
-    const isFar = this.read.next !== undefined || this.unstoredRows >= maxUnstoredRows;
-    if (found > 0 || isFar || performance.now() - this.movedAt > milliseconds.idleCheckpoint) {
+    const isFarAhead = this.read.next !== undefined || this.unstoredRows >= maxUnstoredRows;
+    if (found > 0 || isFarAhead || performance.now() - this.movedAt > milliseconds.idleCheckpoint) {
       this.prefix.add(reached)();
       this.movedAt = performance.now();
       this.unstoredRows = 0;

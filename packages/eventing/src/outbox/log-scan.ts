@@ -4,27 +4,34 @@ import { parseSnapshot } from './log-cursor.js';
 import { currentOrigin, type LogMark } from './log-mark.js';
 import { eventColumns } from './outbox.js';
 
-// The queries that scan the log. Services may share the log, and no index includes the service. Each query therefore takes a limited number of rows
-// from an index first, and filters them afterwards. It sorts in the order of that index, so that PostgreSQL uses it even without statistics.
+// The queries that scan the log. Services may share the log, and no index includes the service. So each query first takes a
+// limited number of rows from an index, and filters them afterwards. It sorts in the order of that index, so that PostgreSQL uses
+// the index even without statistics.
+//
+// A mark (see log-mark.ts) stands for the rows that were committed at one moment. A row is new if it committed after a mark. It
+// is late if its position is nevertheless below the mark's newest position, which happens when its transaction was still open.
 
 /** The most rows to sort for one page. When there are more, they are read in the order of their positions. */
 export const maxSorted = 5_000;
 /** The maximum number of rows that one statement scans in an index. */
-export const maxPassed = 20_000;
+export const maxScanned = 20_000;
 /** A page ends with the event that reaches this size. Parsed, many small objects take 20 times as much memory. */
 const pageBytes = 1024 * 1024;
 
 // A limit that the planner cannot see makes it follow the index. Without statistics it would sort all these rows for each page.
-const passed = `limit (select ${maxPassed})`;
-const sorted = `limit (select ${maxSorted})`;
+const scanLimit = `limit (select ${maxScanned})`;
+const sortLimit = `limit (select ${maxSorted})`;
 
 /** SQL: a table of the next rows of all services after a position. */
 export const rowsAfter = (position: string): string =>
-  `(select * from eventing.event_log where position > ${position}::text::bigint order by position ${passed}) event_log`;
+  `(select * from eventing.event_log where position > ${position}::text::bigint order by position ${scanLimit}) event_log`;
 
-/** SQL: the last position of `rowsAfter`. Null when the log ends before it. */
+/**
+ * SQL: the edge of a scan, which is the last position of `rowsAfter`. The next scan begins there. It is null if the log ends
+ * first.
+ */
 export const edgeAfter = (position: string): string =>
-  `(select position from eventing.event_log where position > ${position}::text::bigint order by position offset (select ${maxPassed - 1}) limit 1)`;
+  `(select position from eventing.event_log where position > ${position}::text::bigint order by position offset (select ${maxScanned - 1}) limit 1)`;
 
 /**
  * SQL: the `position` and `internal` of rows that a mark may not include, possibly with duplicates. `own` is true for the rows of
@@ -33,7 +40,7 @@ export const edgeAfter = (position: string): string =>
  */
 export const newRows = (service: string, mark: LogMark, parameter: Parameter): string => `
   (select position, internal, service = ${parameter(service)}::text as own from eventing.event_log
-   where position > ${parameter(mark.newest)}::text::bigint order by position ${sorted})
+   where position > ${parameter(mark.newest)}::text::bigint order by position ${sortLimit})
   union all ${lateRows(service, mark, parameter)}`;
 
 /** SQL: like `newRows`, for rows that committed after a mark but may have a lower position, because their transaction was newer or still open. */
@@ -42,10 +49,10 @@ export const lateRows = (service: string, mark: LogMark, parameter: Parameter): 
   const rows = `select position, internal, service = ${parameter(service)}::text and ${hasOriginOf(mark, parameter)} as own
                 from eventing.event_log`;
   const later = `(${rows} where transaction_id >= ${parameter(`${xmax}`)}::text::xid8 and ${isNear(mark, parameter)}
-                  order by transaction_id, position ${sorted})`;
+                  order by transaction_id, position ${sortLimit})`;
   if (running.length === 0) return later;
   return `${later} union all (${rows} where transaction_id = any (${parameter(`{${running.join()}}`)}::text::xid8[])
-                              order by transaction_id, position ${sorted})`;
+                              order by transaction_id, position ${sortLimit})`;
 };
 
 const hasOriginOf = ({ origin }: LogMark, parameter: Parameter): string =>
@@ -57,7 +64,10 @@ const hasOriginOf = ({ origin }: LogMark, parameter: Parameter): string =>
  */
 const nearIds = 1_000_000n;
 
-/** SQL. The upper limit of ids keeps PostgreSQL from reading all rows that came from a cluster with higher ones. */
+/**
+ * SQL: an upper limit for the transaction ids of late rows. A log that was restored from another cluster can have many rows with
+ * higher ids, and PostgreSQL would otherwise read them all.
+ */
 const isNear = ({ snapshot, origin }: LogMark, parameter: Parameter): string =>
   origin
     ? `transaction_id < case when pg_postmaster_start_time() = ${parameter(origin)}::text::timestamptz
@@ -69,16 +79,16 @@ interface LateSearch {
   readonly mark: LogMark;
   /** A later mark. Rows that it does not include are ignored. */
   readonly next: LogMark;
-  readonly goesOn: () => boolean;
+  readonly shouldContinue: () => boolean;
 }
 
 /**
- * Finds a position before the service's first row that is in `next` but not in `mark`. Resolves with undefined if `goesOn` returns
+ * Finds a position before the service's first row that is in `next` but not in `mark`. Resolves with undefined if `shouldContinue` returns
  * false or the server changes.
  */
 export const beforeNew = async (
   database: Queryable,
-  { service, mark, next, goesOn }: LateSearch,
+  { service, mark, next, shouldContinue }: LateSearch,
 ): Promise<string | undefined> => {
   const { xmax, running } = parseSnapshot(mark.snapshot);
   // The search must end even if others keep writing.
@@ -86,7 +96,7 @@ export const beforeNew = async (
   let before = BigInt(mark.newest);
   let after = { id: `${xmax}`, position: '0' };
   for (let open = running; before > 0n; open = []) {
-    if (!goesOn()) return undefined;
+    if (!shouldContinue()) return undefined;
     // For an open transaction, its first row for any service is good enough. `between` is used because with `=` PostgreSQL may scan by position.
     const statement = statementOf(
       (parameter) => `
@@ -95,13 +105,13 @@ export const beforeNew = async (
           from eventing.event_log
           where (transaction_id, position) > (${parameter(after.id)}::text::xid8, ${parameter(after.position)}::text::bigint)
             and ${isNear(mark, parameter)}
-          order by transaction_id, position ${passed})
+          order by transaction_id, position ${scanLimit})
         select least((select min(position) from later where own), (
             select min((select position from eventing.event_log where transaction_id between open.id and open.id
                         order by transaction_id, position limit 1))
             from unnest(${parameter(`{${open.join()}}`)}::text::xid8[]) as open (id)))::text as first,
           edge.transaction_id::text as id, edge.position::text as position, ${currentOrigin} as origin
-        from (select) one left join (select * from later order by transaction_id, position offset ${maxPassed - 1}) edge on true`,
+        from (select) one left join (select * from later order by transaction_id, position offset ${maxScanned - 1}) edge on true`,
     );
     const [row] = await database.query<{ first: string | null; id: string | null; position: string; origin: string }>(statement);
     if (row?.origin !== next.origin) return undefined;

@@ -29,8 +29,8 @@ export class LogSignal extends Signal {
   }
 
   /**
-   * Resolves when it is time to read again. First pauses for 1 ms for the first entry that the last read has `found` and 2 ms for each other,
-   * at most 50 ms. A notification does not end that pause, so under load entries are read many at a time.
+   * Resolves when it is time to read again. If the last read `found` entries, it first pauses for about 2 ms per entry, and at
+   * most 50 ms. A notification does not end that pause, so under load many entries are read at a time.
    */
   async waitForMore(found: number): Promise<void> {
     if (found > 0) {
@@ -38,8 +38,11 @@ export class LogSignal extends Signal {
       this.emptyReads = this.expected === 0 ? 0 : Math.min(this.emptyReads, reads.afterAnother);
       await sleep(Math.min(2 * found - 1, longestGapMs));
     }
-    // The transaction has rolled back, or takes long.
-    if (this.expected > 0 && this.emptyReads >= reads.expecting) this.expected = this.emptyReads = 0;
+    // The expected events have not come, so their transaction has rolled back or is slow.
+    if (this.expected > 0 && this.emptyReads >= reads.expecting) {
+      this.expected = 0;
+      this.emptyReads = 0;
+    }
     const attempt = this.emptyReads;
     this.emptyReads += 1;
     await this.wait(this.expected > 0 ? pauseBefore(attempt / reads.perDoubling, 1, expecting) : pauseBefore(attempt, 1, idle));

@@ -50,7 +50,8 @@ export class LogTail<Change> {
   async listen(listener: Listener<Change>): Promise<() => void> {
     this.listeners.add(listener);
     try {
-      await (this.started ??= this.start());
+      this.started ??= this.start();
+      await this.started;
     } catch (error) {
       this.leave(listener);
       throw error;
@@ -79,13 +80,14 @@ export class LogTail<Change> {
     const { log, changesOf } = this.options;
     const { database, service } = log;
     const isOver = (): boolean => signal.aborted;
-    let answering = this.origin;
+    let knownOrigin = this.origin;
     while (!isOver()) {
       const { entries, reached, found, origin } = await readLog(database, { service, after: this.checkpoint, limit: batchSize });
-      if (origin !== answering) {
+      if (origin !== knownOrigin) {
         const checkpoint = await withoutLostRows(database, this.checkpoint);
         if (isOver()) return;
-        [this.checkpoint, answering] = [checkpoint, origin];
+        this.checkpoint = checkpoint;
+        knownOrigin = origin;
         continue;
       }
       const changes = entries.length > 0 ? await changesOf(entries) : [];

@@ -59,12 +59,12 @@ interface LogQuery {
   readonly limit: number;
   /** Leaves out internal entries, which are not published. */
   readonly skipsInternal?: boolean;
-  /** An update for the same round trip. */
+  /** An update that is sent in the same statement to save a round trip, such as the renewal of the lease. */
   readonly also?: { readonly name: string; readonly update: (parameter: Parameter) => string };
-  /** SQL for a text that is read with the same snapshot. */
+  /** SQL for a text that is read in the same statement, and so with the same snapshot, such as the revision of the queues. */
   readonly beside?: ((parameter: Parameter) => string) | undefined;
   /** Called between the statements of a long search. If it returns false, the page is empty and the checkpoint does not advance. */
-  readonly goesOn?: () => boolean;
+  readonly shouldContinue?: () => boolean;
 }
 
 interface Row extends EventRow {
@@ -86,12 +86,14 @@ interface Row extends EventRow {
 }
 
 /**
- * Reads the next entries of a service's log: those that are committed now, but were not when the mark `after.last` was taken. Does not wait
- * for open transactions: their entries come with a later page. A page has at most `limit` entries and about 1 MiB. It can be empty although
- * more entries follow; then `reached` has `next`.
+ * Reads the next entries of a service's log: those that are committed now, but were not when the mark `after.last` was taken. It
+ * does not wait for open transactions, whose entries come with a later page.
+ *
+ * A page has at most `limit` entries and about 1 MiB. If more entries are new, this begins a long read, which goes through them
+ * page by page in the order of their positions. `reached` has `next` until that read is complete, and a page of it can be empty.
  */
 export const readLog = async (database: Queryable, query: LogQuery): Promise<LogPage> => {
-  const { service, after, limit, also, goesOn = () => true } = query;
+  const { service, after, limit, also, shouldContinue = () => true } = query;
   const { text, values } = statementOf((parameter) => selectPage(query, parameter));
   const rows = await database.query<Row>({ name: nameOf(also?.name ?? 'read-log', text), text, values });
   const {
@@ -107,7 +109,8 @@ export const readLog = async (database: Queryable, query: LogQuery): Promise<Log
   } = rows[0] ?? {};
   const mark = after.next ?? { snapshot, origin, newest: newest ?? after.last.newest };
   const entries = rows.flatMap((row) => (row.position === null ? [] : toEntry(row, row.position)));
-  const within = (position?: string): Checkpoint => (position === undefined ? after : { last: after.last, next: mark, position });
+  const resumeAt = (position?: string): Checkpoint =>
+    position === undefined ? after : { last: after.last, next: mark, position };
   const page = {
     entries,
     mark,
@@ -119,20 +122,25 @@ export const readLog = async (database: Queryable, query: LogQuery): Promise<Log
   };
   if (limit === 0) return { ...page, reached: after };
   if (page.seen >= maxSorted)
-    return { ...page, found: 0, reached: within(await beforeNew(database, { service, mark: after.last, next: mark, goesOn })) };
-  if (entries.length < Number(wanted)) return { ...page, reached: within(entries.at(-1)?.position) };
-  return { ...page, reached: edge !== null && BigInt(edge) < BigInt(mark.newest) ? within(edge) : checkpointAt(mark) };
+    return {
+      ...page,
+      found: 0,
+      reached: resumeAt(await beforeNew(database, { service, mark: after.last, next: mark, shouldContinue })),
+    };
+  if (entries.length < Number(wanted)) return { ...page, reached: resumeAt(entries.at(-1)?.position) };
+  return { ...page, reached: edge !== null && BigInt(edge) < BigInt(mark.newest) ? resumeAt(edge) : checkpointAt(mark) };
 };
 
 const selectPage = ({ service, after, limit, skipsInternal = false, also, beside }: LogQuery, parameter: Parameter): string => {
   const max = `${parameter(limit)}::integer`;
   const isWanted = skipsInternal ? 'not internal' : 'true';
-  const sorted = (): string => `
+  // The usual read finds the new rows by their transaction ids, and sorts them.
+  const usualRead = (): string => `
     select count(*)::integer as seen, (count(*) filter (where own))::integer as found, null as edge,
       array_agg(position order by position) filter (where own and ${isWanted}) as positions
     from (select position, internal, bool_or(own) as own from (${newRows(service, after.last, parameter)}) unread
           group by position, internal) unread`;
-  const walked = (next: LogMark, position: string): string => `
+  const longRead = (next: LogMark, position: string): string => `
     select 0 as seen, cardinality(positions) as found, positions,
       case when cardinality(positions) <= ${max} then ${edgeAfter(position)}::text end as edge
     from (select array(
@@ -147,7 +155,7 @@ const selectPage = ({ service, after, limit, skipsInternal = false, also, beside
           select pg_current_snapshot()::text as snapshot, ${currentOrigin} as origin, ${newer} as newest, seen, found, edge,
             coalesce(cardinality(positions), 0) as wanted, ${also ? '(select count(*)::integer from also)' : '0'} as changed,
             ${beside ? `${beside(parameter)} as beside,` : ''} entry.*
-          from (${after.next ? walked(after.next, parameter(after.position)) : sorted()} offset 0) page
+          from (${after.next ? longRead(after.next, parameter(after.position)) : usualRead()} offset 0) page
           left join lateral (${pageAt(`positions[1:case when seen < ${maxSorted} then ${max} else 0 end]`)}) entry on true
           order by entry.position::bigint`;
 };
@@ -181,7 +189,9 @@ export const countUnread = async (
   after: Checkpoint,
   others?: (service: string) => string,
 ): Promise<Unread> => {
-  let [pending, lagSeconds, from] = [0, 0, after.next ? after.position : after.last.newest];
+  let pending = 0;
+  let lagSeconds = 0;
+  let from = after.next ? after.position : after.last.newest;
   let first: bigint | undefined;
   for (let step = 0; step < maxCountingSteps; step += 1) {
     const statement = statementOf((parameter) => {

@@ -12,10 +12,13 @@ const writerOf = (row: string): string => {
 };
 
 /**
- * SQL: `newest` for a checkpoint without marks. If the checkpoint's snapshot is ahead of the transaction that stored it, it was
- * copied from another cluster and says nothing about rows appended on this one. Those rows have a transaction id between the one
- * that created the primary key and the one that wrote the row. A copied row that happens to look the same is published again. In
- * all other cases, the snapshot already excludes every row that was appended after it was stored.
+ * SQL: `newest` for a checkpoint that a relay of schema version 2 has stored, without marks. Usually that is the log's highest
+ * position, because the checkpoint's snapshot already excludes every later row.
+ *
+ * After a restore on another cluster, the snapshot can be ahead of the transaction that stored it. It then says nothing about the
+ * rows that were appended on this cluster, so `newest` must lie before the first of them. Such a row has a transaction id between
+ * the one that created the primary key and the one that wrote the row. If a restored row happens to look the same, it is only
+ * published again.
  */
 const newestWithoutMarks = `(
   select coalesce(max(position), 0)::text from eventing.event_log

@@ -46,14 +46,17 @@ export class Lease {
     }
   }
 
-  /** `crashed` is the name of a leader that has crashed. */
-  private static async tryToTake(log: Log, leader: string, crashed = '', derives = false): Promise<Lease | undefined> {
+  /**
+   * `crashed` names a leader whose lease may be taken at once. With `derivesMarks`, a row that has no valid marks gets them (see
+   * relay-checkpoint.ts). That is slow to plan, so it is only the second attempt.
+   */
+  private static async tryToTake(log: Log, leader: string, crashed = '', derivesMarks = false): Promise<Lease | undefined> {
     const isFree = '(leader is null or leader in ($2::text, $3::text) or leader_until < now())';
     const [row] = await log.database.query<CheckpointRow & { leader: string | null; origin: string | null }>({
-      name: derives ? 'lead-relay-first' : 'lead-relay',
+      name: derivesMarks ? 'lead-relay-first' : 'lead-relay',
       text: `with won as (
-               update eventing.relays set leader = $2::text, leader_until = ${leaseEnd}${derives ? `, marks = ${derivedMarks}` : ''}
-               where service = $1::text and ${isFree}${derives ? '' : ` and ${storedMarks} is not null`}
+               update eventing.relays set leader = $2::text, leader_until = ${leaseEnd}${derivesMarks ? `, marks = ${derivedMarks}` : ''}
+               where service = $1::text and ${isFree}${derivesMarks ? '' : ` and ${storedMarks} is not null`}
                returning leader, ${currentOrigin} as origin, marks::text as marks, position::text as position)
              select * from won
              union all
@@ -62,7 +65,7 @@ export class Lease {
     });
     // The lease is free, but the row or its marks are missing, or another process was faster.
     if (!row) {
-      if (derives) return undefined;
+      if (derivesMarks) return undefined;
       const { snapshot } = firstCheckpoint.last;
       await log.database.query({
         text: `insert into eventing.relays (service, last, next, position) values ($1::text, '${snapshot}', '${snapshot}', 0)

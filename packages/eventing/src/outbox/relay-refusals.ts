@@ -26,7 +26,7 @@ interface HeldRow {
   readonly event: EventRow | undefined;
 }
 
-/** What another attempt for a subject has achieved. */
+/** The result of retrying the held events of one subject. */
 interface Retry {
   readonly subject: string;
   readonly published: readonly string[];
@@ -47,6 +47,7 @@ export class Refusals {
   private unstored: Refusal[] = [];
   /** The first unstored refusal of each subject. */
   private readonly errors = new Map<string, RefusedEvent>();
+  /** False once the database is known to have no held subject, which saves a statement for each page. */
   private mayHold = true;
   private subjectsAtOnce = limits.fewSubjects;
   private nextRetryAt = 0;
@@ -199,5 +200,5 @@ export class Refusals {
   }
 }
 
-/** The message of an error as PostgreSQL can store it: the encoding replaces half of a surrogate pair. */
+/** The message of an error, shortened and made storable. */
 const textOf = ({ message }: Error): string => storable(message.slice(0, 2_000));

@@ -48,7 +48,10 @@ export const servicesIn = async (database: Queryable, only?: string): Promise<re
   throw new Error(`The service "${only}" has not published from this database. Its services: ${services.join(', ') || 'none'}`);
 };
 
-/** Returns a mark without the events since a given time, by lowering `newest`. The snapshot is rewound too, for relays of schema version 2. */
+/**
+ * Returns a mark that excludes the events since a given time, by lowering `newest`. Relays of schema version 2 read only the
+ * snapshot, so that is rewound too, to before the first transaction of those events.
+ */
 const markBefore = async (database: Queryable, service: string, since: Date, mark: LogMark): Promise<LogMark> => {
   const isOwn = (parameter: Parameter): string => `service = ${parameter(service)}::text`;
   // `appended_at` is the start of the transaction, which can be before the time that `publish` gave the event.

@@ -13,7 +13,7 @@ export interface Expiry {
   readonly ms: number;
   /** SQL; default: all rows. */
   readonly condition?: string;
-  /** SQL: the condition of the index on `column`, if that is partial. */
+  /** SQL: the condition of the index on `column`, if that is a partial index. */
   readonly indexed?: string;
   /** SQL: a change that commits with each batch. It reads the times of the rows as `at` from `deleted`. */
   readonly record?: string;
@@ -51,11 +51,11 @@ export interface RetentionOptions {
 const milliseconds = { betweenBatches: 100, betweenRounds: 60_000, startOver: 3_600_000 };
 const batchSize = 1_000;
 /** The most rows that one statement looks at, unless more have the same time. */
-const maxPassed = 10_000;
+const maxScanned = 10_000;
 
 /** How far the rows of an expiry have been scanned. Rows that are kept, such as those of other services, are only scanned again once per hour. */
 interface Progress {
-  /** A time. */
+  /** The time up to which the rows have been scanned. */
   after: string;
   readonly startedAt: number;
 }
@@ -133,7 +133,7 @@ const deleteBatch = ({ table, column, condition = 'true', indexed = 'true', reco
   const batch = `select ctid as place from ${rows} and ${column} <= least((select at from edge), $2::text::timestamptz)
                    and ${isExpired} and coalesce(${condition}, false) order by ${column}`;
   return `
-    with edge as (select at from (${firstRows(`select ${column} as at from ${rows} order by ${column}`, maxPassed)}) passed offset ${maxPassed - 1}),
+    with edge as (select at from (${firstRows(`select ${column} as at from ${rows} order by ${column}`, maxScanned)}) passed offset ${maxScanned - 1}),
     deleted as (
       delete from ${table} where ctid = any (array(
         ${firstRows(batch, batchSize, 'for update skip locked')}))
@@ -143,7 +143,10 @@ const deleteBatch = ({ table, column, condition = 'true', indexed = 'true', reco
     from deleted`;
 };
 
-/** Deletes the published events of a service that uses `createEventing`, `ms` after they were appended, once its checkpoint has marks. */
+/**
+ * Expires the events of a service that uses `createEventing`, `ms` after they were appended. Only published events expire: the
+ * relay's checkpoint must have passed them, and they must not wait as refused.
+ */
 export const publishedEvents = (service: string, ms: number): Expiry => {
   const name = literalOf(service);
   const isOwn = `service = ${name}`;

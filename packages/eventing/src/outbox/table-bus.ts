@@ -2,7 +2,9 @@ import type { CloudEvent } from '../core/event.js';
 import type { EventBus, RefusedEvent } from '../core/ports.js';
 import type { Parameter } from '../postgres/sql.js';
 
-/** SQL: an update that must change a row, or else nothing is stored. */
+/**
+ * SQL: an update that is sent with the events, such as the renewal of the relay's lease. If it changes no row, nothing is stored.
+ */
 export type Fence = (parameter: Parameter) => string;
 
 /** For each event: why it cannot be published, or the ids of the queues that received it. */
@@ -12,6 +14,7 @@ export type Copied = RefusedEvent | readonly string[];
 export interface TableBus extends EventBus {
   /** SQL: a text that changes whenever a subscription does. */
   readonly revision: (parameter: Parameter) => string;
+  /** Copies events to their queues. `isWhole` tells `fenceOf` that no event was refused. Resolves with undefined if the fence fails. */
   copy(
     events: readonly CloudEvent[],
     revision?: string,

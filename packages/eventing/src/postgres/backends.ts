@@ -5,7 +5,7 @@ import type { Statement } from '../core/database-client.js';
 /** Identifies the server process of a transaction. */
 export interface Backend {
   readonly xid: string;
-  /** After a crash or a failover, another transaction can have the same `xid`. */
+  /** `xid` alone is not enough, because after a crash or a failover another transaction can have the same one. */
   readonly pid: string;
   /** Finds a transaction whose first statement was not answered, so that its ids are unknown. */
   readonly tag: string | null;
@@ -20,6 +20,10 @@ export const addTag = (tag: string, { name, text, values = [] }: Statement): Sta
   values,
 });
 
+/**
+ * SQL: the connection has the tag $1, or the transaction $2 and the process $3. `backend_xid` has only the lower 32 bits of an
+ * id.
+ */
 const isWanted = `state <> 'idle' and pid <> pg_backend_pid()
   and (strpos(query, $1::text) > 0 or (backend_xid::text::bigint = $2::text::bigint % 4294967296 and pid = $3::text::integer))`;
 const isRunning = `(state = 'active' and wait_event_type is distinct from 'Client')`;
@@ -35,7 +39,10 @@ export const cancelBackend = ({ tag, xid, pid }: Backend): Statement => ({
   values: [tag, xid, pid],
 });
 
-/** A commit is never interrupted, so `ended` is null while the server is still at work. */
+/**
+ * Terminates the transaction's connection. While the server is running a statement, which may be the commit, it does not, and
+ * `ended` is null.
+ */
 export const terminateBackend = ({ tag, xid, pid }: Backend): Statement => ({
   text: `select case when not ${isRunning} then pg_terminate_backend(pid) end as ended from pg_catalog.pg_stat_activity where ${isWanted}`,
   values: [tag, xid, pid],

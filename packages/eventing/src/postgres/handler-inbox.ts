@@ -19,7 +19,10 @@ import {
 export class HandlerInbox<Tx> {
   constructor(private readonly options: InboxOptions<Tx>) {}
 
-  /** Runs `work` in the transaction that adds a record for each suffix to the id of an event. Resolves with undefined when one exists. */
+  /**
+   * Runs `work` in a transaction that adds one inbox record for each suffix. If one of them exists already, it skips `work` and
+   * resolves with undefined.
+   */
   once<Result>(
     attempt: Attempt,
     event: CloudEvent,
@@ -71,7 +74,10 @@ export class HandlerInbox<Tx> {
     },
   );
 
-  /** `erase` adds the record of an event so that its handler does not begin. A handler that had already begun may still commit. */
+  /**
+   * `erase` adds an event's record so that no handler begins, and marks it with a second record. A handler that had begun may
+   * still commit.
+   */
   private async wasErased(transaction: Queryable, event: CloudEvent): Promise<boolean> {
     const { source, id } = storedKeyOf(event);
     const rows = await transaction.query({

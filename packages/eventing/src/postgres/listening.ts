@@ -37,16 +37,23 @@ export class Listening implements Queryable {
   }
 
   /**
-   * Returns false behind a pooler in transaction mode, where LISTEN would stay on a shared session and send notifications to other
-   * clients. A proxy also invents the process id that it sends at login, so in that case a second connection is opened briefly to
-   * test whether sessions are shared.
+   * Whether this connection has a server session to itself. Behind a pooler in transaction mode it has none, and LISTEN would
+   * send notifications to other clients.
+   *
+   * A direct connection is known by its process id. Any proxy invents that id, so behind a proxy this opens a second connection
+   * briefly, and tests whether the two ever share a session.
    */
   async hasOwnSession(): Promise<boolean> {
     const own = await backendOf(this);
     if (own === this.connection.processId) return true;
-    const other = (this.other = new Listening(this.connect, { onNotification: () => undefined, onError: () => undefined }));
+    const other = new Listening(this.connect, { onNotification: () => undefined, onError: () => undefined });
+    this.other = other;
     try {
-      for (const turn of turns) if (((await backendOf(turn === 0 ? this : other)) === own) !== (turn === 0)) return false;
+      for (const turn of turns) {
+        const isOwnTurn = turn === 0;
+        const hasOwnBackend = (await backendOf(isOwnTurn ? this : other)) === own;
+        if (hasOwnBackend !== isOwnTurn) return false;
+      }
       return true;
     } finally {
       other.close();

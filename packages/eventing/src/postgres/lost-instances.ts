@@ -1,8 +1,11 @@
 import { messageOf, type Queryable } from '../core/database-client.js';
 import type { Problem } from '../core/ports.js';
 
-// When the host of an instance vanishes, PostgreSQL keeps its transactions and their locks until TCP gives up, which can take hours. An instance
-// whose pool is full misses its heartbeats too, so it sends statements in its open transactions instead, and other instances look for those.
+// When the host of an instance vanishes, PostgreSQL keeps its transactions and their locks until TCP gives up, which can take
+// hours. So other instances end those transactions once the heartbeats have stopped.
+//
+// An instance whose pool is full misses its heartbeats too. It then sends statements in its open transactions instead, and those
+// count as heartbeats.
 
 /** The first key of the advisory locks that tie the transactions of handlers to their instance. It is part of schema version 6. */
 const instanceLock = 1_868_000_006;
@@ -19,7 +22,10 @@ const transactions = `
 /** SQL: the instance has been silent for $2 milliseconds. */
 const isSilent = `seen_at < now() - $2::text::float8 * interval '1 millisecond'`;
 
-/** SQL: a connection cannot show life while it runs a statement, so it is spared until that has ended. */
+/**
+ * SQL: the transactions of silent instances. A connection that is running a statement cannot send another, so it is spared for
+ * now.
+ */
 const lostTransactions = `select pid from (${transactions}) held where ${isSilent} and not is_busy`;
 
 /**

@@ -26,7 +26,8 @@ export const migrateSchema = async (run: Execute): Promise<void> => {
     return;
   }
   const schemas = await run({ text: `select 1 as found from pg_catalog.pg_namespace where nspname = 'eventing'` });
-  // Even if the schema exists, the statement needs a right that its owner may not have.
+  // `create schema if not exists` needs the right to create schemas even if it has nothing to do, and the schema's owner may lack
+  // that right.
   const statements = statementsAfter(current).filter((text) => text !== createSchema || schemas.length === 0);
   await runAtOnce(run, statements);
 };

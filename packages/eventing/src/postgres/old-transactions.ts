@@ -13,11 +13,12 @@ interface Row extends Record<'pid' | 'seconds' | 'dead', number | string> {
 }
 
 /**
- * Names the transaction that has kept VACUUM for over five minutes from removing finished work, while there is much of it. Autovacuum itself
- * tolerates a fifth of a table. A transaction in another database counts once it has written.
+ * While a transaction is open, VACUUM cannot remove the rows of finished work, which slows every queue. This names the oldest
+ * transaction if it has been open for over five minutes and many such rows have piled up. Up to a fifth of a table is normal,
+ * because autovacuum tolerates that. A transaction in another database matters only once it has written.
  *
- * PostgreSQL hides the times of other roles' transactions, but not their ids. Samples are written every 15 seconds, so the first sample that is
- * newer than such an id gives its minimum age.
+ * PostgreSQL hides when the transactions of other roles began, but not their ids. The library writes a sample every 15 seconds,
+ * so the first sample with a newer id gives such a transaction's minimum age.
  */
 export const readOldTransactionProblems = async (database: Queryable, oldSeconds = 300): Promise<readonly Problem[]> => {
   const rows = await database.query<Row>({

@@ -58,7 +58,10 @@ export const arrayOf = (items: readonly string[]): string =>
 export const firstRows = (ordered: string, limit: string | number, lock = ''): string =>
   `select * from (${ordered} limit (select ${limit}) ${lock}) hidden limit ${limit}`;
 
-/** Replaces NUL and halves of surrogate pairs. One such text would fail the statement that several events share. */
+/**
+ * Replaces NUL and halves of surrogate pairs, which PostgreSQL cannot store. One such text would fail a statement that several
+ * events share.
+ */
 export const storable = (text: string): string => text.replaceAll(/[\0\p{Cs}]/gu, '\uFFFD');
 
 /** SHA-256 in hex. */
@@ -70,7 +73,10 @@ export const uuidOf = (text: string): string => hashOf(text).replace(/^(.{8})(.{
 /** Text as the key of an index, whose entries have at most 2,700 bytes. */
 export const indexKeyOf = (text: string): string => storable(text.length > 320 ? `${text.slice(0, 255)} ${hashOf(text)}` : text);
 
-/** SQL: the column `source` of a new job. `getJob` finds jobs by an index on the rows that have it, which other consumers should not pay for. */
+/**
+ * SQL: the column `source` of a new job, which is null unless the consumer may track its jobs. `getJob` uses an index on the rows
+ * that have a source, and other consumers should not pay for that index.
+ */
 export const sourceIfTracked = (consumer: string, source: string): string =>
   `case when strpos(${consumer}, '.') > 0
      and ${consumer} not in (select known.consumer from eventing.consumers known where coalesce(results_ms, 0) = 0) then ${source} end`;

@@ -98,7 +98,7 @@ export class Transactions<Tx> {
       if (transaction.isInDoubt) await this.expectCommitted(transaction);
       return result;
     } catch (error) {
-      if (!(await this.isDoneDespite(transaction, error))) throw await this.judge(transaction, attempt, error);
+      if (!(await this.hasCommittedAnyway(transaction, error))) throw await this.endAndExplain(transaction, attempt, error);
       this.onError(error, attempt);
       return transaction.result as Result;
     } finally {
@@ -150,7 +150,10 @@ export class Transactions<Tx> {
     for (const transaction of this.open) transaction.showLife();
   }
 
-  /** Asks only when the transaction has released its connection, because the pool may have no other. */
+  /**
+   * Throws unless the server says that the transaction has committed. Call it after the connection was released, because the pool
+   * may have no other.
+   */
   private async expectCommitted({ xid }: WatchedTransaction<Tx>): Promise<void> {
     const [row] = await this.database.query<TransactionStatus>(readStatus(xid)).catch(throwOutage);
     if (row?.status !== 'committed')
@@ -158,10 +161,14 @@ export class Transactions<Tx> {
   }
 
   /**
-   * Whether nothing is left to do although the client has rejected, as when a hook throws after COMMIT. After a lost connection, the attempt is
-   * repeated instead and the inbox decides, because after a failover the id may belong to another transaction.
+   * Whether the work is done although the client has rejected, as when a hook throws after COMMIT. After a lost connection this
+   * does not ask the server, because after a failover the id may belong to another transaction. The attempt is then repeated, and
+   * the inbox decides.
    */
-  private async isDoneDespite({ phase, isGivenUp, xid, hasHandler }: WatchedTransaction<Tx>, error: unknown): Promise<boolean> {
+  private async hasCommittedAnyway(
+    { phase, isGivenUp, xid, hasHandler }: WatchedTransaction<Tx>,
+    error: unknown,
+  ): Promise<boolean> {
     if (phase !== 'commit' || isGivenUp || isLostAtCommit(error)) return false;
     // The inbox already had the event, so the transaction has written nothing.
     if (xid === '0' && !hasHandler) return true;
@@ -173,7 +180,7 @@ export class Transactions<Tx> {
   }
 
   /** Ends a failed transaction, and resolves with the error of its attempt. */
-  private async judge(transaction: WatchedTransaction<Tx>, attempt: Attempt, error: unknown): Promise<unknown> {
+  private async endAndExplain(transaction: WatchedTransaction<Tx>, attempt: Attempt, error: unknown): Promise<unknown> {
     const { phase, silence, failure, handlerMs, loss, hasLastStepFailed } = transaction;
     const wasBusy = (transaction.isGivenUp || loss !== undefined) && (await this.end(transaction, attempt));
     if (attempt.reason) return attempt.reason;
@@ -187,7 +194,7 @@ export class Transactions<Tx> {
       this.endLost(transaction.backend, attempt);
     }
     if (phase === 'before') return asOutage(error);
-    if (!transaction.hasHandler && !isOfHook(error)) return asOutage(error);
+    if (!transaction.hasHandler && !isHookFailure(error)) return asOutage(error);
     const cause = failure ? failure.error : error;
     // A client with a timeout for statements gives up on a connection that still works for the handler.
     const isSlowStatement = wasBusy && /timeout/i.test(messageOf(loss));
@@ -196,7 +203,7 @@ export class Transactions<Tx> {
     if (isLost && phase === 'commit' && !transaction.plan.next) this.endLost(transaction.backend, attempt);
     // An adapter also closes a connection on which the server has only refused a statement.
     if (hasLastStepFailed && !cannotCommit(cause) && (!isLost || isRefusedStatement(cause))) return new BookkeepingFailed(cause);
-    const own = isLost ? await this.findLimit(handlerMs, loss ?? cause) : cause;
+    const own = isLost ? await this.explainTimeout(handlerMs, loss ?? cause) : cause;
     if (isLost && !own) return new ConnectionLost(handlerMs, sqlStateOf(cause) ? cause : (loss ?? cause));
     attempt.hasFailedByItself = true;
     // Drizzle has only the SQL in its message.
@@ -205,9 +212,9 @@ export class Transactions<Tx> {
   }
 
   /** Returns an error if the handler exceeded one of PostgreSQL's transaction timeouts. Not all clients pass on the server's reason. */
-  private async findLimit(handlerMs: number, cause: unknown): Promise<Error | undefined> {
+  private async explainTimeout(handlerMs: number, cause: unknown): Promise<Error | undefined> {
     const ran = `the handler ran for ${Math.round(handlerMs)} ms, and PostgreSQL has ended its transaction`;
-    const named = limits[sqlStateOf(cause)];
+    const named = timeoutSettings[sqlStateOf(cause)];
     if (named) return new Error(`${ran}: see ${named}`, { cause });
     const [limit] = await this.database
       .query<{ name: string; setting: string }>({
@@ -256,8 +263,8 @@ export class Transactions<Tx> {
 }
 
 /**
- * A tag for each `tx` that is not in a transaction now. With `pg`, a `tx` is a connection, which can keep the plan of a tagged statement only
- * if its tag stays the same. Other clients never pass the same `tx` twice.
+ * The tag that each idle `tx` will use in its next transaction. With `pg`, a `tx` is a connection, and it can keep the plan of a
+ * tagged statement only if its tag stays the same. Other clients never pass the same `tx` twice.
  */
 const ownTags = new WeakMap<object, string>();
 
@@ -271,7 +278,7 @@ interface TransactionStatus {
 const readStatus = (xid: string): Statement => ({ text: 'select pg_xact_status($1::text::xid8) as status', values: [xid] });
 
 /** The settings by which PostgreSQL ends a slow transaction, by the SQLSTATE that it sends then. */
-const limits: Readonly<Record<string, string>> = {
+const timeoutSettings: Readonly<Record<string, string>> = {
   '25P03': 'idle_in_transaction_session_timeout',
   '25P04': 'transaction_timeout',
 };
@@ -279,12 +286,16 @@ const limits: Readonly<Record<string, string>> = {
 /** Whether the server or the client has refused to commit, such as for a deferred constraint, or after a statement had failed. */
 const isRefusedCommit = (error: unknown): boolean => {
   if (cannotCommit(error)) return true;
+  // Some database clients say so only in their message.
   if (isError(error) && error.message.includes('rolled back')) return true;
-  if (sqlStateOf(error) in limits) return false;
+  if (sqlStateOf(error) in timeoutSettings) return false;
   return !isConnectionError(error) && codesOf(error).some((code) => /^[\dA-Z]{5}$/.test(code));
 };
 
-/** Whether a statement has only found that the work was cancelled, or that the handler has swallowed an error, or ended or outlasted its transaction. */
+/**
+ * Whether the error only shows that the transaction must not commit: the job was cancelled, or the handler swallowed an SQL
+ * error, ended its transaction, or ran past Prisma's timeout.
+ */
 const cannotCommit = (error: unknown): boolean =>
   error instanceof CommitRefused ||
   error instanceof TransactionRequiredError ||
@@ -295,13 +306,13 @@ const expiredInPrisma = 'P2028';
 /** Whether the server has answered with an error, and has not ended the session. */
 const isRefusedStatement = (error: unknown): boolean => {
   const state = sqlStateOf(error);
-  return state !== '' && !/^(08|57P)/.test(state) && !(state in limits);
+  return state !== '' && !/^(08|57P)/.test(state) && !(state in timeoutSettings);
 };
 
 /** Whether an error means that the connection or the server has failed. Unless the server sent the error, the adapter knows best. */
 const isLoss = (error: unknown): boolean => {
   const state = sqlStateOf(error);
-  if (isOutage(error) || state in limits) return true;
+  if (isOutage(error) || state in timeoutSettings) return true;
   const connection = state === '' ? connectionStateAfter(error) : undefined;
   return connection ? connection === 'failed' : isConnectionError(error);
 };
@@ -309,14 +320,14 @@ const isLoss = (error: unknown): boolean => {
 const isLostAtCommit = (error: unknown): boolean => !isRefusedCommit(error) && isLoss(error);
 
 /**
- * Whether the service's own code has failed the BEGIN or COMMIT of a transaction in which no handler has run. A login can fail with any error,
- * so this needs an adapter that has seen the connection work.
+ * Whether a hook of the service made BEGIN or COMMIT fail, in a transaction in which no handler ran. A refused login can cause
+ * any error too, so this is true only if the adapter has seen the connection work.
  */
-const isOfHook = (error: unknown): boolean =>
-  connectionStateAfter(error) === 'working' && !isLoss(error) && !codesOf(error).some((code) => codesOfDatabase.test(code));
+const isHookFailure = (error: unknown): boolean =>
+  connectionStateAfter(error) === 'working' && !isLoss(error) && !codesOf(error).some((code) => serverRefusalCodes.test(code));
 
 /** The SQLSTATE classes with which a server refuses a transaction. */
-const codesOfDatabase = /^(25|40|55|XX)\w{3}$/;
+const serverRefusalCodes = /^(25|40|55|XX)\w{3}$/;
 
 const selectOne: Statement = { text: 'select 1 as one' };
 
@@ -325,6 +336,7 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
   tx!: Tx;
   /** In `begin` and `commit`, the client is at work. In `before` and `after`, the library is. `commit` includes `plan.lastStep`. */
   phase: 'begin' | 'before' | 'handler' | 'after' | 'commit' = 'before';
+  /** The ids of the transaction and its server process. Both are '0' until the first statement has been answered. */
   xid = '0';
   pid = '0';
   /** Whether a handler was called. */
@@ -338,9 +350,11 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
   failure: { readonly error: unknown } | undefined;
   /** Whether the handler had succeeded, and one of the library's statements between the handler and COMMIT has failed. */
   hasLastStepFailed = false;
-  /** Why the connection has not answered after that failure. */
+  /** If the connection turned out to be dead after that failure: its error. */
   loss: unknown;
+  /** Set if one of the library's own steps got no answer in time. */
   silence: Error | undefined;
+  /** Whether `run` has rejected without waiting for the client, after a timeout, a stop or a silent connection. */
   isGivenUp = false;
   /** The tag must not be reused, because the cleanup searches by tag and would terminate the new transaction. */
   isTagRetired = false;
@@ -390,7 +404,12 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
       );
       this.attempt.onAbandon((reason) => void this.giveUp(reason));
       this.deadline = setTimeout(() => {
-        void (this.phase === 'handler' ? this.checkOnServer() : this.giveUp((this.silence = noAnswer())));
+        if (this.phase === 'handler') {
+          void this.checkOnServer();
+        } else {
+          this.silence = noAnswer();
+          void this.giveUp(this.silence);
+        }
       }, longestStatementMs);
     });
   }
@@ -407,7 +426,8 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
     return new Promise((resolve, reject) => {
       const { attempt, tx } = this;
       attempt.check();
-      const loan = (this.loan = this.client.lend?.(tx, (error) => this.onError(error, attempt)));
+      const loan = this.client.lend?.(tx, (error) => this.onError(error, attempt));
+      this.loan = loan;
       const began = performance.now();
       const wasPaused = attempt.resume();
       const end = (): void => {
@@ -526,7 +546,10 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
       throw new CommitRefused('The handler has ended its transaction and begun another. Throw to roll it back.');
   }
 
-  /** Probes the connection. It counts as alive even if the handler or the client has ended the transaction. */
+  /**
+   * Probes the connection, and resolves with its error if it is dead. It counts as alive even if its transaction has ended or
+   * failed.
+   */
   private findLoss(): Promise<unknown> {
     return this.client.queryIn(this.tx, selectOne).then(
       () => undefined,
@@ -535,7 +558,10 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
     );
   }
 
-  /** After a failover without a closed socket, a handler would wait for its statement until TCP gives up. */
+  /**
+   * Asks the server whether a slow handler's transaction still exists. If a failover left the socket open, the handler would wait
+   * until TCP gives up.
+   */
   private async checkOnServer(): Promise<void> {
     const { attempt } = this;
     const [row] = await this.database.query<TransactionStatus>(readStatus(this.xid)).catch(() => []);

@@ -23,7 +23,10 @@ export interface WakeupsOptions {
   readonly onError: (error: unknown) => void;
 }
 
-/** Work waits for a poll. The message advises on the option `listen`, and `reason` is for a host that has a setting of its own. */
+/**
+ * Reports that wake-ups do not work, so that work waits for a poll. The message advises on the option `listen`. A host with a
+ * setting of its own builds its own message from `reason`.
+ */
 export class WakeupsUnavailable extends Error {
   constructor(
     readonly reason: string,
@@ -94,8 +97,9 @@ export class Wakeups {
   }
 
   /**
-   * SQL that wakes the other instances of these consumers when its statement commits, which saves a round trip. That commit needs a lock
-   * of the whole server, which another program's commit may hold for long, so it fails instead of waiting.
+   * SQL: a column that wakes the other instances of these consumers when its statement commits, which saves a round trip. A
+   * commit with NOTIFY needs a server-wide lock, which another program may hold for long, so `lock_timeout` makes it fail instead
+   * of waiting.
    */
   readonly ofQueues = (consumers: readonly string[], parameter: Parameter): string => {
     const rows = JSON.stringify(consumers.map((name) => this.rowOf({ kind: 'queue', name, due: 0 })));
@@ -117,7 +121,8 @@ export class Wakeups {
     const { signal } = this.stopping;
     try {
       const events = { onNotification: (payload: string) => this.receive(payload), onError: () => this.signal.notify() };
-      const connection = (this.connection = new Listening(this.options.connect, events));
+      const connection = new Listening(this.options.connect, events);
+      this.connection = connection;
       const mayListen = await connection.hasOwnSession();
       if (!mayListen) this.reportPooler();
       const heard = new Set<Channel>();
@@ -129,7 +134,7 @@ export class Wakeups {
         }
         this.onSettled?.();
         const began = performance.now();
-        await this.signal.wait(this.pause());
+        await this.signal.wait(this.msUntilFlush());
         connection.checkOpen();
         if (this.unsent.size > 0 || performance.now() - began > milliseconds.heartbeat / 2) await this.flush(connection);
       }
@@ -142,8 +147,11 @@ export class Wakeups {
     }
   }
 
-  /** The longer a transaction has been open, the less often it is looked at. */
-  private pause(): number {
+  /**
+   * How long to wait before the next `flush`. The longer a wake-up has waited for its transaction, the less often that is
+   * checked.
+   */
+  private msUntilFlush(): number {
     if (this.unsent.size === 0) return milliseconds.heartbeat;
     const youngest = Math.max(...[...this.unsent.values()].map(({ since }) => since));
     return Math.min(milliseconds.look, 1 + (performance.now() - youngest) / 4);

@@ -18,7 +18,10 @@ export interface Source {
   readonly isSettling?: boolean;
   /** The statement that has been failing for the longest time while the source stores work or its outcome. */
   readonly failingWrite?: FailingStep | undefined;
-  /** SQL: a query for the time when the first unclaimed work is due. Unless `isThorough`, it may leave out work that is long overdue. */
+  /**
+   * SQL: a query for the time when the first unclaimed work is due. Unless `isThorough`, it may leave out work that is long
+   * overdue. It is called once at the start of each poll, so a source may note that a poll has begun.
+   */
   firstDue(parameter: Parameter, isThorough: boolean): string;
   /** Called with the result of `firstDue`, in milliseconds since 1970, and with how long that is from now. */
   found?(due: number, inMs: number): void;
@@ -44,7 +47,10 @@ interface State {
 export const claimTag = '/* eventing claims */';
 
 const pollMs = 1_000;
-/** A thorough poll also scans the finished rows that an old transaction retains, so it may take only 1/20 of the time. */
+/**
+ * A usual poll looks only at work that is newer than each source's cursor. A thorough poll looks at all of it. It then also scans
+ * the finished rows that an old transaction retains, so thorough polls may take only 1/20 of the time.
+ */
 const thoroughShare = 20;
 /** Only a thorough poll finds expired claims. If it had to wait for a connection, that must not delay the next one for minutes. */
 const longestThoroughPauseMs = 3_000;
@@ -72,21 +78,22 @@ export class ClaimLoop {
     private readonly mayClaim: () => boolean = () => true,
   ) {}
 
-  /** The source claims at once. */
+  /** Adds a source, which claims at once. */
   add(source: Source): void {
     let renewing: Promise<unknown> | undefined;
-    const renew = (): void =>
-      void (renewing ??= source
+    const renew = (): void => {
+      renewing ??= source
         .renew()
         .catch(source.onError)
-        .then(() => (renewing = undefined)));
+        .then(() => (renewing = undefined));
+    };
     this.added += 1;
     this.sources.set(source, { position: this.added, dueAt: 0, renewal: setInterval(renew, source.claimMs / 3) });
     this.wake();
     if (!this.isRunning) void this.run();
   }
 
-  /** The source claims no more. Its claims are renewed until `finish` has resolved. */
+  /** Removes a source. Its claims are still renewed until `finish` has resolved. */
   async remove(source: Source, finish: () => Promise<unknown>): Promise<void> {
     const state = this.sources.get(source);
     this.sources.delete(source);
@@ -128,16 +135,17 @@ export class ClaimLoop {
     return [...steps].flatMap(([what, step]) => problemsOfStep(what, step));
   }
 
-  /** Neither claims nor polls until `goOn`. Resolves when running claims and polls have ended. */
+  /** For `advance`: neither claims nor polls until `goOn` is called. Resolves when running claims and polls have ended. */
   async hold(): Promise<void> {
     this.holds += 1;
     await Promise.all([this.polling, ...[...this.sources.values()].map(async ({ claiming }) => claiming)]);
   }
 
-  /** Due times may have changed in any way since `hold`. */
+  /** Resumes after `hold`, with a thorough poll, because due times may have changed. */
   goOn(): void {
     this.holds -= 1;
-    this.pollAt = this.thoroughAt = 0;
+    this.pollAt = 0;
+    this.thoroughAt = 0;
     this.wake();
   }
 
@@ -177,7 +185,8 @@ export class ClaimLoop {
       source.onError(error);
     }
     state.claiming = undefined;
-    // Sources that share a budget take turns, because the first one to claim gets all its room.
+    // This moves the source to the end of the map. Sources that share a budget must take turns, because the first to claim gets
+    // all of it.
     if (this.sources.delete(source)) this.sources.set(source, state);
     this.wake();
   }

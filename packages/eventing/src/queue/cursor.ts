@@ -1,4 +1,7 @@
-/** A row becomes visible a little after the time that it has as `due`. A poll finds rows that appear even later. */
+/**
+ * A row becomes visible at its commit, a little after its `due`, so the cursor stays this far behind. A thorough poll finds even
+ * later rows.
+ */
 const lateMicroseconds = 1_000_000;
 const firstId = '00000000-0000-0000-0000-000000000000';
 
@@ -28,7 +31,10 @@ export class Cursor {
     this.id = id;
   }
 
-  /** Moves as far as the search at `now` has certainly seen all rows. `last` is the last job of a search that has left others. */
+  /**
+   * Call this after a search at the time `now`. If the search stopped at its limit, pass its `last` job, so that the next one
+   * resumes there.
+   */
   advance(now: number, last?: { readonly due: number; readonly id: string }): void {
     const settled = now - lateMicroseconds;
     if (last && last.due < settled) this.moveTo(last.due, last.id);

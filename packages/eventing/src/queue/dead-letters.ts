@@ -54,7 +54,8 @@ export const moveLettersToJobs = async (
   edited?: Uint8Array,
 ): Promise<number> => {
   const { eventId = null, type = null, subject = null } = edited ? identityOf(edited) : {};
-  // Earlier releases stored no envelope. JSON functions would refuse one that has a NUL, so it is extended as text.
+  // Earlier releases stored no envelope, so one is built for their letters. `earlier` is then appended as text, in place of the
+  // closing brace, because PostgreSQL's JSON functions refuse an envelope that contains NUL.
   const envelope = `coalesce(envelope, case when type is not null then json_build_object('envelope', json_build_object(
     'exchange', '', 'routingKey', type, 'properties', json_strip_nulls(json_build_object('messageId', event_id, 'type', type))))::text end)`;
   const earlier = `json_build_object('tries', tries, 'firstFailedAt', floor(extract(epoch from first_failed_at) * 1000), 'letterId', letter_id)`;

@@ -43,7 +43,10 @@ export const storePostponed = async (database: Queryable, consumer: string, all:
   }
 };
 
-/** After a restart, a relay can publish an event again whose retry is stored already. That row keeps its count, and needs no second one. */
+/**
+ * After a restart, the relay can publish an event again whose retry is already stored. This leaves out such events, because the
+ * stored row has their count of attempts.
+ */
 export const withoutStoredCopies = async (
   database: Queryable,
   consumer: string,

@@ -1,9 +1,11 @@
 const longestMs = 20;
 
 /**
- * Lets finished jobs wait for each other, so that one statement completes many. The wait grows with the number of jobs in the previous
- * batch, so it is short at low rates. It ends early when half of the jobs in flight have finished, because their slots are needed for the next
- * claim, and later jobs of their subjects or groups may be waiting for them.
+ * Lets finished jobs wait for each other, so that one statement completes many. The wait grows with the size of the previous
+ * batch, so it is short at low rates.
+ *
+ * The wait ends early once as many jobs have finished as are still running. The next claim needs their slots, and later jobs of
+ * their subjects or groups may be waiting for them.
  */
 export class Gathering {
   private readonly waiting: (() => void)[] = [];
@@ -13,7 +15,8 @@ export class Gathering {
   /** `unfinished` is the number of jobs that may still join. */
   join(unfinished: number): Promise<void> {
     return new Promise((resolve) => {
-      if (this.waiting.push(resolve) >= unfinished) this.release();
+      this.waiting.push(resolve);
+      if (this.waiting.length >= unfinished) this.release();
       else this.timer ??= setTimeout(this.release, Math.min(2 * this.lastSize - 1, longestMs));
     });
   }

@@ -80,9 +80,10 @@ export const countWaitingEvents = async (database: Queryable, consumer: string):
 };
 
 /**
- * Refuses to turn `ordered` off while events wait in the tables of ordered consumers, because later events would overtake them. During a rolling
- * update the queue stays ordered and always has events, so an instance that `joinsOthers` may start while another one runs the consumer, unless
- * an event has failed.
+ * Refuses to turn `ordered` off while events wait in the tables of ordered consumers, because later events would overtake them.
+ *
+ * During a rolling update, the queue stays ordered and is never empty. So with `joinsOthers`, waiting events are allowed if
+ * another instance runs the consumer and none of them has failed.
  */
 export const checkNoneHeld = async (database: Queryable, consumer: string, joinsOthers: boolean): Promise<void> => {
   const text = `select 1 as found from eventing.held_subjects where consumer = $1::text
@@ -105,8 +106,9 @@ export const readHeldProblems = async (database: Queryable, consumer: string): P
 const eventsAtOnce = 2_000;
 
 /**
- * A repeat of a handled event can wait behind a dead letter for longer than its record is usually kept. This moves the inbox records of such
- * events up to `cutoff`, the time before which records are about to be deleted. Stops early when aborted.
+ * A duplicate of a handled event can wait behind a dead letter until its inbox record has expired, and would then take effect
+ * again. So before retention deletes the records older than `cutoff`, this moves the records of waiting events up to that time.
+ * It stops early if `signal` aborts.
  */
 export const keepRecordsOfHeld = async (
   database: Queryable,

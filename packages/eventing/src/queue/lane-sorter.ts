@@ -58,6 +58,7 @@ interface Pass {
   readonly waitUntil: number;
 }
 
+/** Timers have lanes of their own, above the priorities 0 to 9 of events. */
 const timerPriority = 10;
 /** How long claims wait for a backlog to be sorted, so that its priorities hold from the first job on. */
 const maxWaitMs = 5_000;
@@ -65,10 +66,13 @@ const maxWaitMs = 5_000;
 const followUpMs = 50;
 /** After this many events without the grouping extension, and none with it, its name is probably misspelt. */
 const eventsBeforeWarning = 10;
-/** How far thorough polls look back for new events, and how often they look at all of them. */
-const lookBack = { microseconds: 60_000_000, whollyEveryMs: 300_000 };
+/** A thorough poll looks back a minute for unsorted events, and at all of them every five minutes. */
+const lookBack = { microseconds: 60_000_000, allEveryMs: 300_000 };
 
-/** Gives the new jobs of a consumer their group and priority. It works whether or not the consumer has a free slot. */
+/**
+ * Sorts a consumer's new jobs into lanes (see lanes.ts): it decodes each job, and stores its group and priority. It runs as a
+ * source of the claim loop, whether or not the consumer has a free slot.
+ */
 export class LaneSorter implements Source {
   readonly claimMs = usualClaimMs;
   readonly hasRoom = true;
@@ -76,11 +80,12 @@ export class LaneSorter implements Source {
   readonly onError: (error: unknown) => void;
   private readonly cursor = new Cursor();
   private pass: Pass | undefined;
+  /** Whether new jobs were announced since the last search began. */
   private isExpected = true;
   private isDraining = false;
   /** Undefined once an event has had the grouping extension, or its absence has been reported. */
   private eventsWithoutGroup: number | undefined = 0;
-  private lookedWhollyAt = performance.now();
+  private scannedAllAt = performance.now();
 
   constructor(private readonly options: LaneSorterOptions) {
     this.consumer = options.consumer;
@@ -113,10 +118,10 @@ export class LaneSorter implements Source {
   firstDue(parameter: Parameter, isThorough: boolean): string {
     const { consumer, isTimers } = this.options;
     // A timer can be set to any time in the past.
-    const isWhole = isThorough && (isTimers || performance.now() - this.lookedWhollyAt > lookBack.whollyEveryMs);
-    if (isWhole) this.lookedWhollyAt = performance.now();
+    const scansAll = isThorough && (isTimers || performance.now() - this.scannedAllAt > lookBack.allEveryMs);
+    if (scansAll) this.scannedAllAt = performance.now();
     const since = this.cursor.due - (isThorough ? lookBack.microseconds : 0);
-    const from = isWhole ? `'-infinity'` : timeOf(parameter(`${since}`));
+    const from = scansAll ? `'-infinity'` : timeOf(parameter(`${since}`));
     return `select eventing.first_due_unsorted(${parameter(consumer)}::text, ${isTimers}, ${from})`;
   }
 
@@ -194,6 +199,7 @@ export class LaneSorter implements Source {
              from eventing.find_unsorted($1::text, $2::text::boolean, ${timeOf('$3')}, $4::text::uuid)`,
       values: [consumer, `${isTimers}`, `${from.due}`, from.id],
     });
+    // The last row is not a job. It says where the next page begins or, without an id, when another job is due.
     const last = jobs.pop();
     const now = Number(last?.now);
     const due = Number(last?.due ?? Infinity);

@@ -33,7 +33,7 @@ interface Claimed {
   readonly claimed: readonly string[];
   readonly reclaimed: readonly string[];
   readonly hasYielded: boolean;
-  /** Whether it has passed a job whose subject or id is busy. */
+  /** Whether the claim skipped a job because its subject or its id is busy. */
   readonly hasSkipped: boolean;
   readonly nextMs: number | null;
 }
@@ -43,14 +43,20 @@ interface LaneRow extends JobRow {
   readonly turn: string;
 }
 
-/** How long news about groups waits for this instance's next claim, before it is sent by itself for the sake of other instances. */
-const newsMs = 50;
-/** A lane with a skipped job is visited several times within this time. */
+/**
+ * The next claim tells the database which groups have changed. If none comes within this time, the changes are sent alone, for
+ * other instances.
+ */
+const groupChangesMs = 50;
+/** For this long after a claim has skipped a job, each finished job wakes its group. */
 const skippingMs = 1_000;
 
 /**
- * Claims the jobs of a consumer by priority, and in turns between groups, with the functions in postgres/functions/lanes.sql. The jobs are ordinary
- * rows of eventing.jobs, so any relay can add them and an instance without these options can claim them.
+ * Claims the jobs of a consumer by priority, and in turns between groups, with the functions in postgres/functions/lanes.sql. A
+ * lane is the jobs of one group with one priority, such as those of the tenant `acme` with priority 5. A turn is what one lane
+ * gets for one handler call.
+ *
+ * The jobs are ordinary rows of eventing.jobs, so any relay can add them, and an instance without these options can claim them.
  */
 export class LaneStore extends JobStore {
   private readonly sorter: LaneSorter;
@@ -58,9 +64,9 @@ export class LaneStore extends JobStore {
   /** Groups whose waiting jobs may be able to start, and groups with a job that has returned to the queue, since the last claim. */
   private readonly freedGroups = new Set<string>();
   private readonly returnedGroups = new Set<string>();
-  private newsInFlight = 0;
+  private changesInFlight = 0;
   private skippedAt = -Infinity;
-  private newsTimer: NodeJS.Timeout | undefined;
+  private changesTimer: NodeJS.Timeout | undefined;
 
   constructor(
     options: JobStoreOptions,
@@ -71,7 +77,7 @@ export class LaneStore extends JobStore {
     this.sorter = new LaneSorter({ ...lanes, database, consumer, groupBy: lanes.group?.by, onSorted: lanes.onReady });
     if (lanes.group?.rateLimit)
       this.starts = new StartReports((group) => {
-        this.addNews(this.freedGroups, group);
+        this.noteChange(this.freedGroups, group);
         lanes.onReady();
       });
   }
@@ -81,7 +87,7 @@ export class LaneStore extends JobStore {
   }
 
   override async drain(): Promise<void> {
-    await Promise.all([this.sorter.drain(), this.sendNews()]);
+    await Promise.all([this.sorter.drain(), this.sendChanges()]);
   }
 
   override firstDue(parameter: Parameter): string {
@@ -105,39 +111,42 @@ export class LaneStore extends JobStore {
     return { jobs, nextMs: Math.max(0, nextMs ?? Infinity), claimedUpTo: began, overdueMs: 0 };
   }
 
-  /** The subject is free before the job is settled. Its lanes must wake now, or a less urgent one might get its turn first. */
+  /**
+   * The job's subject is free now, before its outcome is stored. Its group must wake at once, or a less urgent lane might get the
+   * turn.
+   */
   override handled({ group = '' }: Job): void {
-    if (this.isSkipping) this.addNews(this.freedGroups, group);
+    if (this.isSkipping) this.noteChange(this.freedGroups, group);
   }
 
   override settled(job: Job, { type }: Outcome): boolean {
     const { group = '' } = job;
     this.starts?.settled(job);
-    if (type !== 'done') this.addNews(this.returnedGroups, group);
-    else if (this.isSkipping || this.lanes.group?.concurrency !== undefined) this.addNews(this.freedGroups, group);
+    if (type !== 'done') this.noteChange(this.returnedGroups, group);
+    else if (this.isSkipping || this.lanes.group?.concurrency !== undefined) this.noteChange(this.freedGroups, group);
     else return false;
     return true;
   }
 
   override isSettling(): boolean {
-    return this.newsTimer !== undefined || this.newsInFlight > 0;
+    return this.changesTimer !== undefined || this.changesInFlight > 0;
   }
 
   private get isSkipping(): boolean {
     return performance.now() - this.skippedAt < skippingMs;
   }
 
-  private addNews(groups: Set<string>, group: string): void {
+  private noteChange(groups: Set<string>, group: string): void {
     groups.add(group);
-    this.newsTimer ??= setTimeout(() => void this.sendNews(), newsMs).unref();
+    this.changesTimer ??= setTimeout(() => void this.sendChanges(), groupChangesMs).unref();
   }
 
-  /** The next claim reports an outage. */
-  private async sendNews(): Promise<void> {
+  /** Sends the changed groups as a claim of no jobs. An error is ignored, because the next real claim reports an outage. */
+  private async sendChanges(): Promise<void> {
     if (this.freedGroups.size + this.returnedGroups.size === 0) return;
-    this.newsInFlight += 1;
+    this.changesInFlight += 1;
     await Promise.allSettled([this.claimLanes(randomUUID(), 0, 0)]);
-    this.newsInFlight -= 1;
+    this.changesInFlight -= 1;
   }
 
   private async claimLanes(claim: string, limit: number, maxBytes: number): Promise<Claimed> {
@@ -166,8 +175,8 @@ export class LaneStore extends JobStore {
     };
     this.freedGroups.clear();
     this.returnedGroups.clear();
-    clearTimeout(this.newsTimer);
-    this.newsTimer = undefined;
+    clearTimeout(this.changesTimer);
+    this.changesTimer = undefined;
     const [row] = await this.query<{ claimed: string }>(
       'claim-lanes',
       `select ${skipDiskFlush} as setting, eventing.claim_lanes(json_populate_record(null::eventing.lane_request, $1::text::json)) as claimed`,

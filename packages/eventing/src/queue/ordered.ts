@@ -5,9 +5,11 @@ import { indexKeyOf, storable } from '../postgres/sql.js';
 import { base64Of, envelopeOf, readMessage } from './stored-messages.js';
 import { type QueueTable, usualClaimMs } from './table.js';
 
-// The tables of ordered consumers. Only the first event of a subject can be claimed, and every change locks the row of the subject.
-// `due` is the time of the next attempt, the end of a claim, or infinity while a dead letter holds the subject.
-// Statements on several subjects lock them in one order.
+// The tables of ordered consumers. Each subject has a row in eventing.held_subjects, and its events are the rows of
+// eventing.held_events with the positions `head` to `tail`. Only the event at `head` can be claimed.
+//
+// A subject's `due` is the time of its next attempt, the end of its claim, or infinity while a dead letter holds it. Every change
+// locks the subject's row, and statements that change several subjects lock them in one order.
 
 export interface Arrival {
   readonly message: Pick<Message, 'body' | 'envelope' | 'earlier'>;
@@ -18,7 +20,10 @@ export interface Arrival {
 export const resetSubject =
   'due = now(), claim = null, rounds = 0, error = null, first_failed_at = null, letter_id = null, postponed = null';
 
-/** The JSON for `holdRows`. It has each message once, however many consumers get it. */
+/**
+ * The JSON for `holdRows`. It has each message once, however many consumers get it. `followers` says, for each consumer, how many
+ * later messages in the list have the same subject, so that an event's position is the subject's new `tail` minus that number.
+ */
 export const heldRowsOf = (arrivals: readonly (Arrival & { readonly consumers: readonly string[] })[]): string => {
   const counts = new Map<string, number>();
   const countFollowers = (key: string): number => {
@@ -27,7 +32,8 @@ export const heldRowsOf = (arrivals: readonly (Arrival & { readonly consumers: r
     return count;
   };
   const rows = arrivals.toReversed().map(({ consumers, event, message }) => {
-    const [source, subject] = [indexKeyOf(event.source), indexKeyOf(event.subject)];
+    const source = indexKeyOf(event.source);
+    const subject = indexKeyOf(event.subject);
     return {
       consumers,
       followers: consumers.map((consumer) => countFollowers(`${consumer}\0${source}\0${subject}`)),
@@ -63,9 +69,11 @@ export const holdEvents = async (database: Queryable, consumer: string, arrivals
 };
 
 /**
- * The events of ordered consumers. A row stands for a subject, and its job is the subject's first event. That event is removed only after it was
- * handled, so the next one cannot begin before. A repeated event comes after its first copy and the inbox removes it, so an instance that has
- * lost its claim cannot commit an event after a later one.
+ * The events of ordered consumers. A row stands for a subject, and its job is the subject's first event. That event is removed
+ * only after it was handled, so the next one cannot begin earlier.
+ *
+ * If an instance loses its claim, another instance handles the same event before any later one. The inbox then keeps the first
+ * instance from committing, so the order holds.
  */
 export const orderedTable: QueueTable = {
   kind: 'ordered',
@@ -104,8 +112,8 @@ export const retryHeldEvent = async (
 };
 
 /**
- * Deletes the event of a dead letter, so that later events of its subject can run. Resolves with false when the letter holds no subject.
- * An inbox record without tries keeps a repeat of the event from taking effect after them.
+ * Deletes the event of a dead letter, so that later events of its subject can run. Resolves with false if the letter holds no
+ * subject. The event gets an inbox record, because a duplicate would otherwise take effect after those later events.
  */
 export const discardHeldEvent = async (database: Queryable, consumer: string, letterId: string): Promise<boolean> => {
   const text = `with finished as (select id, head, tail from eventing.held_subjects where ${isHeldByLetter} for update),

@@ -36,7 +36,7 @@ export interface QueueReaderOptions extends JobStoreOptions {
   /** The maximum number of jobs that this instance may have in flight now. */
   readonly capacity: () => number;
   readonly budget?: SharedBudget | undefined;
-  /** With it, `process` gets each job by itself. Without it, one batch follows the other. */
+  /** If this is given, `process` gets each job separately. Otherwise it gets one batch after another. */
   readonly hasFreeSlot?: (() => boolean) | undefined;
   /** The broker that keeps the dead letters of events. Undefined when they are stored in the database. */
   readonly broker?: (() => Pick<Receiver, 'park'> | undefined) | undefined;
@@ -61,7 +61,10 @@ const maxExcluded = 1_000;
 
 const mebibyte = 1024 * 1024;
 const claimedBytes = new ByteBudget(64 * mebibyte);
-/** The claims of the whole process that wait for their result. Each may return half as many bytes as the one before. */
+/**
+ * The number of claim statements that are running in this process. To bound memory, each may return half as many bytes as the one
+ * before.
+ */
 let runningClaims = 0;
 
 /** Claims the jobs of one consumer in one table, passes them to a processor, and stores their outcomes. Any number of instances can do so at once. */
@@ -78,6 +81,7 @@ export class QueueReader implements Source {
   private readonly bytes = claimedBytes.share();
   private excluded = 0;
   private unsettled = 0;
+  /** How many claims in a row have found nothing, which decides the pause before the next. See `followUpMs`. */
   private emptyClaims = Infinity;
   private isStarted = false;
   private drained: Promise<void> | undefined;
@@ -115,7 +119,11 @@ export class QueueReader implements Source {
   /** Finishes the jobs that have begun, and releases the others. */
   drain(): Promise<void> {
     this.stopping.abort();
-    return (this.drained ??= this.options.loop.remove(this, () => Promise.all(this.working).then(() => this.store.drain?.())));
+    this.drained ??= this.options.loop.remove(this, async () => {
+      await Promise.all(this.working);
+      await this.store.drain?.();
+    });
+    return this.drained;
   }
 
   /** A job was written that is due at this time, in milliseconds since 1970. By default it is due now. */
@@ -246,12 +254,8 @@ export class QueueReader implements Source {
     const { signal } = this.stopping;
     const outcomes: Outcome[] = [];
     try {
-      outcomes.push(
-        ...(await process(
-          jobs.flatMap(({ message }) => message ?? []),
-          signal,
-        )),
-      );
+      const messages = jobs.flatMap(({ message }) => message ?? []);
+      outcomes.push(...(await process(messages, signal)));
     } catch (error) {
       onError(error);
       // Without a pause, the jobs would be claimed again at once.
@@ -277,7 +281,10 @@ export class QueueReader implements Source {
     onSettled?.(job, outcome);
   }
 
-  /** During a stop, the claim of a row that a user's transaction has locked is left to expire. */
+  /**
+   * Stores a job's outcome. If a user's transaction has locked the row of a timer, this tries again until the row is free. During
+   * a stop it gives up instead, and the claim expires.
+   */
   private async settleWhenUnlocked(job: Job, outcome: Outcome): Promise<void> {
     const { isSetByUsers, isFinishedByHandler } = this.options.table;
     const { signal } = this.stopping;
@@ -311,8 +318,10 @@ export class QueueReader implements Source {
   }
 
   /**
-   * If another worker has claimed the job meanwhile, that worker may still succeed, so the failure is only counted. A job that loses every claim
-   * must end too, so this does not apply once the job has run beyond its last retry.
+   * Ends a job after its last failure, as the table's `afterLastFailure` says.
+   *
+   * If another instance has claimed the job meanwhile, that instance may still succeed, so the failure is only counted. But a job
+   * that loses every claim must end too, so a failure beyond its last retry ends any claim.
    */
   private async giveUp(job: Job, message: Message, outcome: Failed & { readonly type: 'park' }): Promise<unknown> {
     const { store, options } = this;

@@ -15,8 +15,9 @@ interface Turn {
 }
 
 /**
- * For a group's rate limit: notes when the handler of each claimed turn starts, or that the turn has ended without a call. The group gets no other
- * turn until the database has this report. See postgres/functions/group-rates.sql.
+ * A group's rate limit spaces the starts of its handlers, so the database must learn when each one started. This collects these
+ * reports for the next claim, including those of turns that ended without a call. The group gets no further turn until its report
+ * has arrived. See postgres/functions/group-rates.sql.
  */
 export class StartReports {
   private readonly unstarted = new Map<string, Turn>();

@@ -29,7 +29,10 @@ export interface TimerFilter {
   readonly limit?: number | undefined;
 }
 
-/** SQL: a query for the consumers that have timers. It reads one entry of the index for each; with `min`, outdated statistics can make it read all. */
+/**
+ * SQL: a query for the consumers that have timers. It reads one index entry for each consumer. It avoids `min`, which can read
+ * all entries if the statistics are outdated.
+ */
 export const consumersWithTimers = `
   with recursive found (consumer) as (
     (select consumer from eventing.jobs where key is not null order by consumer limit 1)
@@ -61,8 +64,8 @@ export const runTimerNow = (database: Queryable, service: string, key: string): 
 
 /** As `cancel` of the service. Resolves with false when there is no such timer. */
 export const cancelTimer = async (database: Queryable, service: string, key: string): Promise<boolean> => {
-  // Operators also work on schemas without eventing.take_timer_key. A delete that has waited for a handler misses the timer that this handler has
-  // set, so a second one follows.
+  // If the delete has to wait for a running handler, it misses a timer that this handler sets, so a second delete follows.
+  // eventing.take_timer_key would avoid that, but operators also work on older schemas that lack it.
   const remove = (): Promise<boolean> => changeTimer(database, service, key, (table) => `delete from ${table}`);
   return (await remove()) || remove();
 };

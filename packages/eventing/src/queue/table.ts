@@ -12,13 +12,19 @@ export interface QueueTable {
   readonly consumerSuffix?: string;
   /** How long a claim lasts unless it is renewed. */
   readonly claimMs: number;
-  /** Whether users' transactions replace and delete rows. They can keep a row locked for long, so no statement of the queue waits for one. */
+  /**
+   * Whether users' transactions replace and delete rows. They can lock a row for a long time, so the queue's statements skip
+   * locked rows.
+   */
   readonly isSetByUsers?: true;
   /** Whether the handler's own transaction removes the job. */
   readonly isFinishedByHandler?: true;
   /** What happens after the last failure. A job that is held stays in its row until an operator acts. */
   readonly afterLastFailure: 'dead-letter' | 'hold' | 'dead-letter and hold';
-  /** For work that is retried forever: after how many failed deliveries that begins, given the number of delays in the service's policy. */
+  /**
+   * For work that is retried forever: the number of failed deliveries after which `idle()` stops waiting for a job. `delays` is
+   * the number of delays in the service's retry policy.
+   */
   readonly maxFailedDeliveries?: (delays: number) => number;
   /** Returns undefined when the job is not visible to the statement yet. */
   toMessage(row: ClaimedRow, context: MessageContext): Pick<Message, 'body' | 'envelope' | 'earlier'> | undefined;

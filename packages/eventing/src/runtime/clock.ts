@@ -12,7 +12,10 @@ interface ClockOptions {
   readonly namespace: string;
   readonly transport: 'process' | 'postgres' | 'rabbitmq';
   readonly database: Queryable;
-  /** For the shop's own services, whose orders must not expire because another service's database has the time of an earlier test. */
+  /**
+   * If true, the service's time moves only in `advance`, and not when another service joins. The shop's services set it, because
+   * their orders must not expire just because another database still has the time of an earlier test.
+   */
   readonly movesOnlyInAdvance?: boolean;
 }
 
@@ -31,7 +34,7 @@ const clocks = new Set<WeakRef<Clock>>();
 const forgotten = new FinalizationRegistry<WeakRef<Clock>>((reference) => clocks.delete(reference));
 /** Until a test has moved the time, the clock runs no extra statements. */
 let hasMoved = false;
-const longestLookMs = 1_000;
+const followTimeoutMs = 1_000;
 
 /**
  * The time of a service, which tests can move forward.
@@ -60,7 +63,7 @@ export class Clock {
     if (member && running.has(member)) return member.offsetMs;
     if (options.movesOnlyInAdvance) return member?.offsetMs ?? 0;
     for (const other of running)
-      if (other.database === options.database || other.schemaId === stored?.schemaId || hearEachOther(other, options))
+      if (other.database === options.database || other.schemaId === stored?.schemaId || shareProcessBus(other, options))
         return other.offsetMs;
     return (stored ?? member)?.offsetMs ?? 0;
   }
@@ -118,9 +121,10 @@ export class Clock {
   private async inviteOthers(): Promise<void> {
     const others = [...clocks].flatMap((reference) => reference.deref() ?? []).filter((clock) => !clock.member);
     clocks.clear();
-    await withDeadline(Promise.allSettled(others.map((clock) => clock.follow())), longestLookMs, () => undefined);
+    await withDeadline(Promise.allSettled(others.map((clock) => clock.follow())), followTimeoutMs, () => undefined);
   }
 
+  /** Why this clock cannot be advanced. Undefined if it can. */
   private get refusal(): string | undefined {
     if (process.env['NODE_ENV'] === 'production') return 'advance() is for tests, and is refused with NODE_ENV=production';
     if (this.options.transport !== 'rabbitmq') return undefined;
@@ -128,14 +132,14 @@ export class Clock {
   }
 }
 
-const hearEachOther = (a: ClockOptions, b: ClockOptions): boolean =>
+const shareProcessBus = (a: ClockOptions, b: ClockOptions): boolean =>
   a.transport === 'process' && b.transport === 'process' && a.namespace === b.namespace;
 
 /** The services that move together with this one, and itself. */
 const groupOf = (member: Member): readonly Member[] => {
   const group = new Set([member]);
   for (const one of group)
-    for (const other of running) if (other.schemaId === one.schemaId || hearEachOther(one, other)) group.add(other);
+    for (const other of running) if (other.schemaId === one.schemaId || shareProcessBus(one, other)) group.add(other);
   return [...group];
 };
 
@@ -203,11 +207,17 @@ const readNextDueOf = async (group: readonly Member[], looksForOpenWork = false)
   return { isIdle, nextMs, hasOpenWork: open.includes(true), revision: group.map(({ runtime }) => runtime.revision).join() };
 };
 
-/** Real time passes too, so work can fall due and be claimed after the last look. Then nothing moves, and this resolves with false. */
+/**
+ * Real time passes too, so work may have become due since the last check. In that case nothing moves, and this resolves with
+ * false.
+ */
 const moveIfIdle = (group: readonly Member[], ms: number): Promise<boolean> =>
   move(group, ms, async () => (await readNextDueOf(group)).isIdle);
 
-/** Moves all services `ms` beyond the one that is furthest. No claim runs meanwhile, because it would mix old and new times. */
+/**
+ * Moves all services to `ms` after the one that is furthest ahead, so 0 only aligns them. No claim runs meanwhile, because it
+ * would mix old and new times.
+ */
 const move = async (group: readonly Member[], ms: number, mayMove?: () => Promise<boolean>): Promise<boolean> => {
   const furthest = (members: readonly Member[]): number => Math.max(...members.map(({ offsetMs }) => offsetMs));
   const offsetMs = furthest(group) + ms;

@@ -17,7 +17,7 @@ export interface ConsumerSettings {
   readonly resultsMs: number;
 }
 
-/** An instance with `trackJobs` stores this among the names that it declares for the consumer. */
+/** An instance with `trackJobs` adds this text to the consumer's list in the column `schedules` of eventing.instances. */
 export const tracksJobs = 'option: trackJobs';
 
 const declared = `json_to_recordset($2::text::json) as declared (
@@ -26,7 +26,9 @@ const declared = `json_to_recordset($2::text::json) as declared (
 const isTrackedLive = `exists (
   select from eventing.instances where schedules -> consumers.consumer @> '"${tracksJobs}"' and ${isAlive})`;
 
-/** At the start of an instance. If it has only schedules for a consumer, it does not overwrite what other instances have stored. */
+/**
+ * Call it when an instance starts. If the instance has only schedules for a consumer, it leaves what other instances have stored.
+ */
 export const storeSettings = async (
   database: Queryable,
   service: string,
@@ -43,7 +45,9 @@ export const storeSettings = async (
   });
 };
 
-/** After each heartbeat, so that the settings of an instance that has gone do not stay. It writes only rows that are outdated. */
+/**
+ * Call it after each heartbeat, so that the settings of an instance that has stopped are replaced. It writes only outdated rows.
+ */
 export const refreshSettings = async (
   database: Queryable,
   instanceId: string,

@@ -5,7 +5,7 @@ import { keepRecordsOfHeld } from '../queue/held-subjects.js';
 const samplesMs = 2 * 86_400_000;
 const replaysMs = 30 * 86_400_000;
 
-/** The records of the named consumers of a service, its ended replays and its samples. */
+/** What retention deletes for every service: the records of its consumers, its finished replays and its samples. */
 export const expiriesOfService = (service: string, inboxMs: number): readonly Expiry[] => {
   const name = literalOf(service);
   const ofNamedConsumers = `starts_with(service, ${name} || '.')`;

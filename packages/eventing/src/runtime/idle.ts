@@ -142,7 +142,8 @@ export class PendingWork {
 
 /** Work can move between services while they are being checked, so this waits for two idle checks in a row with the same revision. */
 export const untilQuiet = async <Look extends Quiet>(look: () => Promise<Look>, pauseMs = 10): Promise<Look> => {
-  for (let quietAt: string | undefined; ;) {
+  let quietAt: string | undefined;
+  for (;;) {
     const found = await look();
     const { isIdle, revision } = found;
     if (isIdle && quietAt === revision) return found;
@@ -154,9 +155,13 @@ export const untilQuiet = async <Look extends Quiet>(look: () => Promise<Look>, 
 /** Captured at load time, because test runners replace the global functions, and some later replace those of node:timers too. */
 const { setTimeout: setRealTimeout, clearTimeout: clearRealTimeout } = nodeTimers;
 
-const [waits, waitMs] = [10, 300];
+const waits = 10;
+const waitMs = 300;
 
-/** Settles like `work`, but rejects if fake timers have frozen the process's timers, which the background work needs. */
+/**
+ * Settles like `work`, but rejects if a test has frozen the process's timers, which the background work needs. It sets a global
+ * timer, and rejects if that has not fired after about 3 real seconds.
+ */
 export const unlessTimersAreFake = async (call: 'idle' | 'advance', work: Promise<unknown>): Promise<void> => {
   let real: NodeJS.Timeout | undefined;
   const frozen = new Promise<never>((_resolve, reject) => {

@@ -12,7 +12,10 @@ import { consumersWithTimers } from '../queue/stored-timers.js';
 import { readQueues } from '../transports/postgres/queues.js';
 import { problemsWithoutBroker } from './presence.js';
 
-/** `unclaimed` allows for a deploy, and for the claim of a dead process, which lasts 9 seconds. */
+/**
+ * Work counts as abandoned after `unclaimed`, which is longer than a deploy's gap and than the 9 seconds of a crashed process's
+ * claim.
+ */
 const milliseconds = { unclaimed: 15_000, broker: 1_000, again: 300, withoutQueue: 60_000 };
 
 /** Finds events that are waiting for a consumer that no instance runs. It may be a renamed consumer of this service, or belong to a subscriber. */
@@ -64,7 +67,10 @@ export class MissingConsumers {
     return [...missing, ...problemsWithoutBroker(instances.filter((instance) => instance.service === service))];
   }
 
-  /** The consumers of other services for which this service has stored events that nobody reads. It looks at the newest 1,000 of each. */
+  /**
+   * Finds the queues of other services that nobody reads, and that hold events of this service. It looks at the newest 1,000
+   * events of each.
+   */
   private async findUnreadQueues(read: ReadonlySet<string>): Promise<readonly string[]> {
     const { database, service } = this.log;
     const queues = (await readQueues(database, this.namespace)).map(({ consumer }) => consumer);

@@ -1,5 +1,6 @@
-// The console expects a consumer to have handled the events that were published while a route to it existed. This records both ends of that route.
-// A restart leaves `since` as it is, and a change of the namespace or the transport sets it again.
+// To find lost events, the console must know since when a consumer has been able to receive a publisher's events. This records
+// both ends of that route: how the service publishes, and the patterns that its consumers have bound. A restart leaves `since` as
+// it is, and a change of the namespace or the transport sets it again.
 import type { RunningConsumer } from '../consumers/running-consumer.js';
 import type { EventBus } from '../core/ports.js';
 import { isAlive } from '../postgres/instances.js';
@@ -35,7 +36,10 @@ export class Routes implements Part {
     return this.record().catch(this.options.onError);
   }
 
-  /** A service can start before its queues are bound, and its account should not have to wait for the next heartbeat. */
+  /**
+   * A service can start before its queues are bound. The routes are then recorded as soon as they are bound, without waiting for
+   * a heartbeat.
+   */
   start(): void {
     if (this.isRecorded) return;
     this.waiting ??= setInterval(() => {

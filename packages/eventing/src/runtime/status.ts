@@ -37,7 +37,7 @@ export interface StoredStatus {
 }
 
 /** Probes and scrapers usually wait 10 seconds. */
-const longestMs = 8_000;
+const timeoutMs = 8_000;
 const lateSeconds = 60;
 
 /** Never rejects: if the database cannot be read, that is returned as a problem. */
@@ -48,6 +48,7 @@ export const readStoredStatus = async (log: ServiceLog, policy: RetryPolicy): Pr
     known = { relay: await readRelayStatus(database, service) };
     const paused = (await listPauses(database, service)).map(({ consumer }) => consumer);
     const stored = await readTimersStatus(log, policy);
+    // A timer is not late if a pause or the rate limit is holding it back.
     const areHeldBack = stored.lateSeconds > 0 && (paused.includes(service) || (await isRateLimited(database, service)));
     const timers = areHeldBack ? { ...stored, lateSeconds: 0 } : stored;
     known = { ...known, timers, paused };
@@ -58,8 +59,8 @@ export const readStoredStatus = async (log: ServiceLog, policy: RetryPolicy): Pr
       problems.push(...(await readHeldProblems(database, consumer)));
     return [...problems, ...(await readOldTransactionProblems(database))];
   };
-  const problems = await withDeadline(read().catch(explain), longestMs, () =>
-    unavailable(`no answer within ${longestMs / 1_000} seconds`),
+  const problems = await withDeadline(read().catch(explain), timeoutMs, () =>
+    unavailable(`no answer within ${timeoutMs / 1_000} seconds`),
   );
   return { ...known, problems };
 };

@@ -22,7 +22,7 @@ const toleratedMs = 60_000;
 
 /** Returns a function for the first planned time after a time. That is Infinity when there is none. */
 export const timesOf = ({ pattern, timeZone }: Omit<ScheduleDefinition, 'missed'>): ((after: number) => number) => {
-  // By its default rule, `30 2,14 * * *` runs twice in the night when the clocks go back.
+  // With croner's default rule, `30 2,14 * * *` would run twice in the night when the clocks go back.
   const cron = new Cron(pattern, { timezone: timeZone, mode: '5-or-6-parts', fixedTimeRule: 'no-wildcard' });
   return (after) => cron.nextRun(new Date(after))?.getTime() ?? Infinity;
 };
@@ -56,7 +56,10 @@ export const planOf = (definition: ScheduleDefinition, first: number, now: numbe
   return { runs: now - first < toleratedMs && nextAfter(first) > now ? [first] : [], next };
 };
 
-/** The last `count` times from `first` to `now`. A gap can have millions, so this searches for where they begin. */
+/**
+ * The last `count` planned times from `first` to `now`. A long gap can contain millions, so a binary search finds where the last
+ * ones begin.
+ */
 const lastTimes = (nextAfter: (after: number) => number, first: number, now: number, count: number): readonly number[] => {
   const timesFrom = (start: number): readonly number[] => {
     const times = [];
@@ -65,7 +68,9 @@ const lastTimes = (nextAfter: (after: number) => number, first: number, now: num
   };
   let times = timesFrom(first);
   if (times.length <= count) return times;
-  for (let [early, late] = [first - 1, now]; times.length !== count && late - early > 1;) {
+  let early = first - 1;
+  let late = now;
+  while (times.length !== count && late - early > 1) {
     const middle = Math.floor((early + late) / 2);
     times = timesFrom(nextAfter(middle));
     if (times.length > count) early = middle;

@@ -60,7 +60,7 @@ class RepeatingTimers {
       const event = eventOf(message);
       const next = timesOf(repeat)(Date.parse(event.time));
       if (next === Infinity) return outcome;
-      // The id of the run keeps a second attempt at these steps from storing a second dead letter.
+      // The letter has the id of the run, so if these steps are repeated after a crash, no second letter is stored.
       if (outcome.type === 'park' && (await beforeDeadLetter(message, outcome.failure)))
         await storeDeadLetter(this.context.log.database, definition.name, message, { ...outcome.failure, letterId: event.id });
       await this.moveTo(event, newId(), next);

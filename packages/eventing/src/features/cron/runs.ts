@@ -73,15 +73,16 @@ export const planRuns = async (
     values: [consumer, JSON.stringify(names)],
   });
   const plans: object[] = [];
-  let [nextMs, ready] = [Infinity, 0];
+  let nextMs = Infinity;
+  let dueSchedules = 0;
   for (const found of rows.map((row) => JSON.parse(row.found) as Found)) {
     const { name, version, due, now } = found;
     try {
-      if (due <= now && !found.hasRuns && ready < limit) {
+      if (due <= now && !found.hasRuns && dueSchedules < limit) {
         const { runs, next } = planOf(found, due + offsetMs, now + offsetMs);
         plans.push({ name, version, runs: runs.map((time) => time - offsetMs), next: `${next - offsetMs}` });
       }
-      ready += Number(due <= now);
+      if (due <= now) dueSchedules += 1;
       nextMs = Math.min(nextMs, Math.max(0, due - now));
     } catch (cause) {
       onUnreadable(new Error(`This instance cannot plan the schedule "${name}": ${String(cause)}`, { cause }));

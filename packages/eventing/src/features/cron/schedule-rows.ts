@@ -149,7 +149,10 @@ export const runScheduleNow = (database: Queryable, consumer: string, name: stri
     [consumer, name],
   );
 
-/** TypeORM returns rows in this form only for a SELECT. */
+/**
+ * Resolves with whether the schedule exists. The update is wrapped in a SELECT, because TypeORM returns the rows of an UPDATE in
+ * another form.
+ */
 const changeSchedule = async (database: Queryable, changes: string, values: readonly string[]): Promise<boolean> => {
   const text = `with changed as (update eventing.schedules set ${changes} where consumer = $1::text and name = $2::text returning name)
                 select name from changed`;

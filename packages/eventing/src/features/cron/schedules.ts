@@ -101,7 +101,9 @@ export class Schedules implements Part {
         return nextMs > 0 ? nextMs : claim();
       },
       // The next run may be due already.
-      onSettled: (_run, outcome) => void ((outcome.type === 'done' || outcome.type === 'park') && expect(runsTable)),
+      onSettled: (_run, outcome) => {
+        if (outcome.type === 'done' || outcome.type === 'park') expect(runsTable);
+      },
     };
   }
 

@@ -38,7 +38,9 @@ export const jobsFeatures = (consumers: readonly JobsOfConsumer[], inboxMs: numb
           }
         );
       },
-      start: () => void (following ??= Promise.all(consumers.map(async ({ tracker }) => tracker?.follow(stopping.signal)))),
+      start: () => {
+        following ??= Promise.all(consumers.map(async ({ tracker }) => tracker?.follow(stopping.signal)));
+      },
       drain: async () => {
         stopping.abort();
         await following;
@@ -66,7 +68,7 @@ const resultsExpiry = (service: string, inboxMs: number, shortestMs: number): Ex
     case when state = 'cancelled' then ${inboxMs} end)`,
 });
 
-/** The rows that say when a group's rate limit allowed its next start. */
+/** Expires the rows that say when a group may start its next job, a minute after that time. */
 const ratesExpiry = (service: string): Expiry => ({
   table: 'eventing.group_rates',
   column: 'not_before',

@@ -21,7 +21,7 @@ export const noticesSuffix = ' notices';
 /** After the last of these delays, a notice is retried at that interval until it succeeds. */
 const delays = [1_000, 10_000, 60_000] as const;
 
-/** `advance` moves their times together with those of events. */
+/** This has no `moveTimes`, because `eventsTable` already moves all rows without a key. */
 export const noticesTable: QueueTable = {
   kind: 'notices',
   name: 'eventing.jobs',
@@ -57,7 +57,7 @@ export const noticesWorkOf = <Tx>({ consumer, handler, shared, inbox, decode }: 
     run: async (attempt) => {
       const [event, other] = attempt.events;
       const notice = event && notices.get(event);
-      // Each event of a batch is then handled alone.
+      // Notices are never handled as a batch. Returning the events makes the scheduler attempt each one alone.
       if (other || !notice) return attempt.events;
       const handle = (copy: Parameters<typeof handler>[0], tx: Tx, { signal }: BatchContext): unknown =>
         handler(copy, tx, { signal, reason: notice.reason, error: withoutErrorName(notice.error) });

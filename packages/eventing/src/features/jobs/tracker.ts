@@ -64,7 +64,10 @@ export class Tracker {
     return { ...work, run: (attempt) => (attempt.events.some(isJob) ? this.run(work, attempt) : work.run(attempt)) };
   }
 
-  /** The last step in the transaction of a handler, which began with `role`. It fails if a cancellation has won. */
+  /**
+   * The last step of a handler's transaction, which records the result. It fails if the job was cancelled first. `role` is the
+   * transaction's first role.
+   */
   readonly buildLastStep = (attempt: Attempt, events: readonly CloudEvent[], role: string): LastStep | undefined => {
     if (!this.running.has(attempt)) return undefined;
     const { consumer, hasTransaction } = this.options;
@@ -89,7 +92,10 @@ export class Tracker {
     };
   };
 
-  /** Resolves with false if the job was cancelled or is done, because it must not become a dead letter then. */
+  /**
+   * Records that a job has failed for good. Resolves with false if it was cancelled or is done, because it must not become a dead
+   * letter then.
+   */
   async recordFailure(decode: Work['decode'], message: Message, { event: name, tries, error }: Failure): Promise<boolean> {
     if (!name || message.envelope?.kind) return true;
     const ending = { event: decode(message), attempt: tries, error: errorTextOf(error) };

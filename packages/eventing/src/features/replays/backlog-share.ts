@@ -23,7 +23,7 @@ export class BacklogShare {
 
   /** Call this with each count of the consumer's queue. Resolves with the number of events that the replay may send now. */
   async observe({ waiting, isLocal }: Route): Promise<number> {
-    // Of a consumer with its own database, only the falls of its queue can be seen.
+    // If the consumer has its own database, its progress shows here only when its queue gets shorter.
     if (!isLocal) this.taken += Math.max(0, this.lastWaiting - waiting);
     this.lastWaiting = waiting;
     if (performance.now() - this.sinceMs < milliseconds.betweenPages) return 0;

@@ -1,4 +1,5 @@
-// For the console's account of events: reads what a service has published without the events' data, and replays single events.
+// To find lost events, the console compares what a service has published with what its consumers have handled. This file reads
+// the published events without their data, and replays single events.
 import type { Queryable } from '../../core/database-client.js';
 import { type Checkpoint, checkpointAt, isIn, type LogMark, readMark } from '../../outbox/log-mark.js';
 import { beforeNew } from '../../outbox/log-scan.js';
@@ -51,7 +52,12 @@ export const readNewPublishedMark = async (
 ): Promise<LogMark | undefined> => {
   const mark = (await readStoredRelay(database, service)).checkpoint.last;
   if (mark.newest !== known.newest) return mark;
-  const beforeLateRows = await beforeNew(database, { service, mark: known, next: await readMark(database), goesOn: () => true });
+  const beforeLateRows = await beforeNew(database, {
+    service,
+    mark: known,
+    next: await readMark(database),
+    shouldContinue: () => true,
+  });
   return beforeLateRows === known.newest ? undefined : mark;
 };
 
@@ -93,7 +99,7 @@ const isSameMark = (one: LogMark, other: LogMark): boolean => one.snapshot === o
 const beginRead = async (database: Queryable, { service, after: { last }, upTo }: KeyQuery): Promise<Checkpoint> => {
   const next = upTo ?? (await readStoredRelay(database, service)).checkpoint.last;
   if (isSameMark(next, last)) return checkpointAt(last);
-  const position = await beforeNew(database, { service, mark: last, next: await readMark(database), goesOn: () => true });
+  const position = await beforeNew(database, { service, mark: last, next: await readMark(database), shouldContinue: () => true });
   return position === undefined ? checkpointAt(last) : { last, next, position };
 };
 
@@ -161,8 +167,9 @@ interface ReplayTarget {
 }
 
 /**
- * Stores replays that send exactly these events: one for each run that no other event of their types interrupts. Replays to one consumer run in
- * the order of `created_at`, so each gets a later time than the one before.
+ * Stores replays that send exactly these events. A replay sends all events of its types within a range of positions, so a new
+ * replay begins wherever another event of those types lies in between. Replays to one consumer run in the order of `created_at`,
+ * so each gets a later time than the one before.
  */
 export const storeReplaysOf = async (database: Queryable, events: readonly EventKey[], target: ReplayTarget): Promise<void> => {
   const { service, to, inboxMs, actor } = target;

@@ -1,7 +1,7 @@
 import type { Queryable } from '../../core/database-client.js';
 import type { CloudEvent } from '../../core/event.js';
 import { readMark } from '../../outbox/log-mark.js';
-import { maxPassed, pageAt } from '../../outbox/log-scan.js';
+import { maxScanned, pageAt } from '../../outbox/log-scan.js';
 import { type EventRow, toCloudEvent } from '../../outbox/outbox.js';
 import { isoTextOf } from '../../postgres/sql.js';
 import type { ReplayPlan } from './replay-rows.js';
@@ -20,10 +20,10 @@ interface SurveyRow extends Record<'first' | 'last' | 'oldest' | 'edge' | 'delet
 const selectSurvey = `
   with scanned as (
     select position, service, internal, time, type from eventing.event_log
-    where position > $1::text::bigint order by position limit (select ${maxPassed}))
+    where position > $1::text::bigint order by position limit (select ${maxScanned}))
   select count(*)::integer as count, (min(position) - 1)::text as first, max(position)::text as last, ${isoTextOf('min(time)')} as oldest,
     (select position::text from eventing.event_log
-     where position > $1::text::bigint order by event_log.position offset (select ${maxPassed - 1}) limit 1) as edge,
+     where position > $1::text::bigint order by event_log.position offset (select ${maxScanned - 1}) limit 1) as edge,
     (select ${isoTextOf('until')} from eventing.deleted_events
      where service = $3::text and until >= $4::text::timestamptz) as deleted
   from scanned
@@ -58,7 +58,7 @@ export interface ReplayPage {
 const selectPage = `
   with scanned as (
     select position, service, internal, time, type from eventing.event_log
-    where position > $1::text::bigint order by position limit (select least(${maxPassed}, $2::text::bigint - $1::text::bigint))),
+    where position > $1::text::bigint order by position limit (select least(${maxScanned}, $2::text::bigint - $1::text::bigint))),
   page as (
     select array(
       select position from scanned
@@ -69,7 +69,7 @@ const selectPage = `
   select entry.*,
     case when cardinality(positions) = 0 then (
       select position::text from eventing.event_log
-      where position > $1::text::bigint order by event_log.position offset (select ${maxPassed - 1}) limit 1) end as edge
+      where position > $1::text::bigint order by event_log.position offset (select ${maxScanned - 1}) limit 1) end as edge
   from page left join lateral (${pageAt('positions')}) entry on true
   order by entry.position::bigint`;
 

@@ -101,8 +101,9 @@ const hasId = (id: string, parameter: Parameter): string =>
   /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i.test(id) ? `id = ${parameter(id)}::text::uuid` : 'false';
 
 /**
- * SQL: the replays whose turn it is. Those of one consumer follow each other, so that they keep the order of its subjects. It steps from consumer
- * to consumer, because a resend of scattered events can store thousands of replays.
+ * SQL: the first unfinished replay of each consumer. A consumer's replays run one after another, which keeps the order of its
+ * subjects. The query jumps from consumer to consumer in the index, because resending scattered events can store thousands of
+ * replays.
  */
 const nextReplays = (service: string): string =>
   `with recursive first_open as (

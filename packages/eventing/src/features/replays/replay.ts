@@ -91,18 +91,25 @@ const checked = (options: ReplayOptions, now: number): Required<ReplayOptions> =
   return { to, since: new Date(since), types: [...new Set(types as string[])], force };
 };
 
-/** The service's own consumers can be named without the prefix `SERVICE.`. Returns undefined for a consumer that may use another database. */
+/**
+ * Finds a consumer by its full name, or one of the service's own by `NAME` alone. Returns undefined if this database does not
+ * know the consumer but it may use another database, and throws if it cannot exist.
+ */
 const findRecipient = async (database: Queryable, publisher: Publisher, name: string): Promise<Recipient | undefined> => {
   const { service, consumers = database, unstarted = [] } = publisher;
   const known = await listRecipients(consumers);
   const fullNames = [name, `${service}.${name}`];
   const [found] = fullNames.flatMap((full) => known.filter(({ consumer }) => consumer === full));
   if (found) return found;
-  const isNear = [service, ...known.map(({ consumer }) => consumer)].some((other) => serviceOf(other) === serviceOf(name));
+  const usesThisDatabase = [service, ...known.map(({ consumer }) => consumer)].some(
+    (other) => serviceOf(other) === serviceOf(name),
+  );
   const instances = (await readInstances(database)).filter((instance) => instance.service === service);
   // With `subscribers`, a consumer that has never run has a queue on RabbitMQ, but no row.
-  const mayHaveQueue = instances.some(({ transport }) => transport === 'rabbitmq' || (!isNear && transport !== 'postgres'));
-  if (mayHaveQueue || (instances.length === 0 && !isNear)) return undefined;
+  const mayHaveQueue = instances.some(
+    ({ transport }) => transport === 'rabbitmq' || (!usesThisDatabase && transport !== 'postgres'),
+  );
+  if (mayHaveQueue || (instances.length === 0 && !usesThisDatabase)) return undefined;
   if (fullNames.some((full) => unstarted.includes(full)))
     throw new InvalidValue(
       `to: the consumer "${name}" has not started yet. Call start() before replay(). In NestJS, call replay() after app.listen() or app.init(), not in a lifecycle hook`,

@@ -32,7 +32,7 @@ interface ReplayerOptions extends Sender {
 }
 
 const milliseconds = { claim: 12_000, retry: 2_000, work: 2_000, shown: 3_000, reported: 30_000, perEvent: 0.4 };
-const lookMs = { first: 10, longest: 250 };
+const pollMs = { first: 10, longest: 250 };
 /** Limits on how many events may wait in the consumer's queue. Within them, the window is what the consumer handles in 2 seconds. */
 const windows = { smallest: 10, first: 100, largest: 500 };
 /** Without a broker, a confirm waits for the handler and its retries. Later events are still sent, up to these limits. */
@@ -153,9 +153,9 @@ class RunningReplay {
     const { to, last } = this.replay;
     const { signal } = this.stopping;
     await this.findRoute();
-    await this.waitFor(() => this.lookAtRelay());
+    await this.waitFor(() => this.checkRelay());
     while (BigInt(this.read.position) < BigInt(last)) {
-      const { route, window, share = window - route.waiting } = await this.waitFor(() => this.lookAtQueue());
+      const { route, window, share = window - route.waiting } = await this.waitFor(() => this.checkQueue());
       const at = performance.now();
       const page = await readReplayPage(database, this.replay, this.read.position, Math.min(share, windows.largest));
       await this.checkInbox(page);
@@ -229,7 +229,7 @@ class RunningReplay {
    * Checks that the relay has published the replay's events. Otherwise an ordered consumer could get an event before an earlier one
    * of another type.
    */
-  private async lookAtRelay(): Promise<true | Obstacle> {
+  private async checkRelay(): Promise<true | Obstacle> {
     const { database, service } = this.options;
     const { checkpoint, handed } = await readStoredRelay(database, service);
     const { first, pending } = await countUnread(database, service, handed ?? checkpoint);
@@ -240,8 +240,11 @@ class RunningReplay {
     );
   }
 
-  /** `share` is present if the queue is too long for the window, and is how many events may join it. */
-  private async lookAtQueue(): Promise<{ readonly route: Route; readonly window: number; readonly share?: number } | Obstacle> {
+  /**
+   * Finds out whether the consumer's queue has room for another page. `window` is how many events may wait in it. If the queue is
+   * longer than that but is moving, `share` is how many events may be added anyway (see `BacklogShare`).
+   */
+  private async checkQueue(): Promise<{ readonly route: Route; readonly window: number; readonly share?: number } | Obstacle> {
     const { to } = this.replay;
     const { span } = this.prefix;
     if (span >= maxUnconfirmed.events || this.unconfirmed.bytes >= maxUnconfirmed.bytes)
@@ -276,7 +279,7 @@ class RunningReplay {
         smallest.isReported = true;
         this.report(found.reason);
       }
-      await pausedFor(pauseBefore(polls, 1, lookMs), this.stopping.signal);
+      await pausedFor(pauseBefore(polls, 1, pollMs), this.stopping.signal);
     }
   }
 

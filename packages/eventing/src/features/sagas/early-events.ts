@@ -6,11 +6,12 @@ import { keyPrefixOf } from './names.js';
 import { isSaga, type SagaRow } from './saga-rows.js';
 import { isBeingOffered } from './stored-sagas.js';
 
-// An early event is one that arrived before the saga reached a step that handles it. It stays in its table until then. At that point,
-// a timer with the event's type, data and extensions "offers" it to the handler. The event thus gets its own attempt, with
-// middleware, retries and a dead letter, and its failure does not roll back another step. Early events keep their order: later ones
-// wait until the offered event has taken effect or failed. Its transaction then makes the next timer due. Because a failure commits
-// nothing, the next few timers are set in advance, one second apart.
+// An early event arrives before the saga has reached a step that handles it, and waits in eventing.saga_events. When such a step
+// is reached, the event is "offered": a timer with its type, data and extensions calls the handler. So the event gets an attempt
+// of its own, with middleware, retries and a dead letter, and its failure cannot roll back another step.
+//
+// Early events keep their order. When an offered event takes effect, its transaction makes the next event's timer due. A failed
+// attempt commits nothing and cannot do that, so the next few timers are also set in advance, one second apart.
 
 export interface EarlyEvent {
   readonly id: string;
@@ -30,7 +31,10 @@ const turnMs = 1_000;
 const areAmong = `${isSaga} and id = any (${arrayIn('$3', 'uuid')}) and ${isOpen}`;
 const idsOf = (events: readonly EarlyEvent[]): string => `{${events.map(({ id }) => id).join()}}`;
 
-/** The same for each copy of an event, and unique over all subjects. Timers can share the id that `schedule` was given. */
+/**
+ * The id of an early event's row. It is the same for each copy of the event. Several timers can have the same `eventId`, so a
+ * timer's key and time count too.
+ */
 export const earlyIdOf = ({ source, id, subject, timerkey, time }: CloudEvent): string => {
   const hash = hashOf(JSON.stringify([source, id, subject, ...(source === timerSource ? [timerkey, time] : [])]));
   return hash.replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*/, '$1-$2-$3-$4-$5');
@@ -83,7 +87,8 @@ export class EarlyEvents {
     const { consumer, subject } = this.saga;
     if (this.events.length >= maxEvents)
       throw new Error(`${maxEvents} early events are waiting for the saga ${consumer} of "${subject}", and it can store no more`);
-    const [id, type] = [earlyIdOf(event), storable(event.type)];
+    const id = earlyIdOf(event);
+    const type = storable(event.type);
     await this.run(
       `insert into eventing.saga_events (consumer, subject, id, event_id, type, body)
        select $1::text, $2::text, $3::text::uuid, $4::text, $5::text, $6::text where ${isOpen}`,

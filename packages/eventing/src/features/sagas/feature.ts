@@ -40,7 +40,8 @@ export const expiriesOfSagas = (service: string, inboxMs: number, onError?: OnEr
       ms: inboxMs,
       indexed: 'ended_at is not null',
       condition: `${canExpire} and not (has_events and ${hasOffers})`,
-      // The foreign key does this only while triggers are on. A later saga with the same subject must not get these events.
+      // The foreign key deletes the saga's early events only while triggers are enabled, and a later saga with the same subject
+      // must not get them.
       returning: ['consumer', 'subject'],
       record: `delete from eventing.saga_events where ctid = any (array(
                  select early.ctid from deleted, lateral (

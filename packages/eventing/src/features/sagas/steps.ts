@@ -51,6 +51,7 @@ export const takeStep = async <Tx>(
 ): Promise<void> => {
   const { consumer } = saga;
   const { type, subject, source, timerkey } = event;
+  // `purpose` is undefined unless the event is one of the saga's own timers.
   const purpose = (['deadline', 'fail', 'offer'] as const).find(
     (one) => source === timerSource && String(timerkey).startsWith(keyPrefixOf(consumer, one)),
   );
@@ -65,7 +66,16 @@ export const takeStep = async <Tx>(
   if (!row) return;
   const step = new Step(saga, service, { event, tx, context, statements, row });
   if (row.hasEvents) await step.early.load();
-  await step[purpose ?? 'receive']();
+  switch (purpose) {
+    case 'deadline':
+      return step.deadline();
+    case 'fail':
+      return step.fail();
+    case 'offer':
+      return step.offer();
+    case undefined:
+      return step.receive();
+  }
 };
 
 interface Locked<Tx> {
@@ -158,7 +168,10 @@ class Step<Tx> {
     this.service.onError(new Error(message), { part: 'handler', consumer: row.consumer, ...contextOf(event) });
   }
 
-  /** An instance without a handler in this step may have stored events for which this one has a handler. They come first. */
+  /**
+   * During a deploy, an older instance may have stored events as early for which this instance has a handler. Those events go
+   * first.
+   */
   private async offerOverlooked(): Promise<void> {
     const { step } = this.locked.row;
     if (this.early.isEmpty || step === notStarted) return;
@@ -185,7 +198,11 @@ class Step<Tx> {
       new Decision(this.rules(), row, state, tx, context),
       handler,
     );
-    if (step === notStarted) return void (await (row.hasEvents ? undefined : deleteSaga(statements, row)));
+    if (step === notStarted) {
+      // The start handler did not call `begin`, so the row is needed only for early events.
+      if (!row.hasEvents) await deleteSaga(statements, row);
+      return;
+    }
     const isStart = row.step === notStarted;
     if (isStart)
       this.metadata = { ...writer.commonExtensions(), ...extensionsOf(cause), correlationid: storable(cause.correlationid) };

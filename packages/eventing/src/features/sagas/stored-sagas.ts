@@ -148,6 +148,7 @@ export const listSagas = async (
   };
 };
 
+/** A cursor is the 24 characters of an ISO time followed by a subject, in base64url. */
 const parseCursor = (cursor: unknown): readonly [since: string, subject: string] => {
   if (cursor === undefined || cursor === null) return ['-infinity', ''];
   const text = typeof cursor === 'string' ? Buffer.from(cursor, 'base64url').toString() : '';
@@ -201,7 +202,9 @@ export const requestSagaFailure = async (
   const text = `select metadata::text as json from eventing.sagas where ${isSaga} and started_at is not null and ended_at is null`;
   const [metadata] = await read<object>(database, text, [consumer, storable(subject)]);
   if (!metadata) return false;
-  const [key, id, type] = [keyPrefixOf(consumer, 'fail') + subject, newId(), timerTypes.fail];
+  const key = keyPrefixOf(consumer, 'fail') + subject;
+  const id = newId();
+  const type = timerTypes.fail;
   const data = JSON.stringify({ reason: reasonOf(reason) });
   await database.query({
     text: `insert into eventing.jobs (consumer, subject, service, key, id, event_id, type, body, envelope)

@@ -8,7 +8,7 @@ export interface LocalService {
 }
 
 interface Absence {
-  /** Buses that were created later do not wait. */
+  /** Only buses that were created before this time wait for the service. On the clock of `performance.now()`. */
   readonly before: number;
   readonly timeout: NodeJS.Timeout;
 }
@@ -23,7 +23,12 @@ let change: Promise<void> | undefined;
 let resolveChange = (): void => undefined;
 
 /** Resolves when waiting events should check again. */
-export const nextChange = (): Promise<void> => (change ??= new Promise((resolve) => (resolveChange = resolve)));
+export const nextChange = (): Promise<void> => {
+  change ??= new Promise((resolve) => {
+    resolveChange = resolve;
+  });
+  return change;
+};
 
 export const announceChange = (): void => {
   change = undefined;
@@ -46,10 +51,13 @@ export const stopAwaiting = (isBack: (service: LocalService) => boolean): void =
   announceChange();
 };
 
-export const isAwaited = (exchange: string, routingKey: string, since: number): boolean =>
+/**
+ * Whether a bus that was created at `createdAt` must wait, because a service that handles this message is starting or stopping.
+ */
+export const isAwaited = (exchange: string, routingKey: string, createdAt: number): boolean =>
   [...absent].some(
     ([service, { before }]) =>
-      since < before &&
+      createdAt < before &&
       service
         .bindings()
         .some(

@@ -72,10 +72,10 @@ export class LocalBus extends InProcessEventBus {
       if (this.turns.get(subject) === turn) this.turns.delete(subject);
     }
     const { body, envelope } = message;
-    const heard = [...namespaces.values(), ...(this.local.service ? shops : [this.queues])].flatMap((queues) => [
-      ...queues.values(),
-    ]);
-    const matching = heard.filter((queue) => queue.matches(envelope.routingKey, envelope.exchange));
+    // A service of `createEventing` reaches every shop in the process, and a shop reaches only itself.
+    const reachedShops = this.local.service ? shops : [this.queues];
+    const reached = [...namespaces.values(), ...reachedShops].flatMap((queues) => [...queues.values()]);
+    const matching = reached.filter((queue) => queue.matches(envelope.routingKey, envelope.exchange));
     if (matching.length === 0) this.local.onUnrouted?.(event);
     await Promise.all(matching.map((queue) => queue.put(body, again, undefined, envelope)));
   }

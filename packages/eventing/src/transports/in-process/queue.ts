@@ -18,8 +18,8 @@ interface Delayed {
 }
 
 /**
- * A retry in memory holds back its publisher's checkpoint, and forgets its count at a restart. That is acceptable for a delay of up to a minute,
- * and for several short ones that together take about as long as the default delays with their jitter.
+ * While a retry waits in memory, its publisher's checkpoint cannot move, and a restart forgets its count. That is acceptable for
+ * about as long as the default delays take. A retry beyond these limits counts as long, and moves to PostgreSQL.
  */
 const maxMsInMemory = { delay: 60_000, sinceFirstFailure: 90_000 };
 
@@ -85,8 +85,9 @@ export class InProcessQueue {
 
   /** Resolves when the message is handled or dead-lettered. Rejects if it is requeued and no other consumer is left. */
   put(body: Uint8Array, redelivered = false, earlier?: EarlierFailures, envelope?: Envelope): Promise<void> {
+    this.count += 1;
     return new Promise((resolve, reject) =>
-      this.add({ number: (this.count += 1), body, failedDeliveries: 0, redelivered, earlier, envelope, resolve, reject }),
+      this.add({ number: this.count, body, failedDeliveries: 0, redelivered, earlier, envelope, resolve, reject }),
     );
   }
 

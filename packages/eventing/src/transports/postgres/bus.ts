@@ -49,9 +49,9 @@ export class PostgresBus extends EventBus implements TableBus {
   readonly revision = (parameter: Parameter): string => revisionOfQueues(this.options.namespace, parameter);
 
   /**
-   * Stores events in one transaction with the caller's fence, which is an update that must change a row. Resolves with undefined if
-   * it does not. `fenceOf` is told whether all events were accepted; once an event is refused, later events of its subject are too.
-   * Next to a broker, it stores nothing while no queue needs a copy.
+   * Copies events to their queues, in one statement with the caller's fence (see `Fence`). Resolves with undefined if the fence
+   * fails. If `encode` refuses an event, the later events of its subject are refused too. Beside a broker, no statement is sent
+   * unless a queue needs a copy.
    */
   async copy(
     events: readonly CloudEvent[],

@@ -44,7 +44,8 @@ export const storeCopies = async (
          where consumer in (select json_array_elements_text(${parameter(JSON.stringify(consumers))}::text::json))
            and exists (select from fence) order by consumer for key share)`,
     ];
-    // A microsecond for each row keeps their order. `service` is the publisher, whose status shows it when nobody reads the queue.
+    // Each row is due a microsecond after the one before, which keeps their order. `service` is the publisher, so that its
+    // `status()` can report a queue that nobody reads.
     if (jobs.length > 0)
       steps.push(`added as (
         insert into eventing.jobs (consumer, due, event_id, type, subject, service, body, envelope, source)

@@ -162,7 +162,8 @@ export class RabbitMqEventBus extends EventBus {
       await declaration.declareService(session.model, service).catch(onError);
       await untilRouted(session.model);
     }
-    const connection = (this.consuming ??= this.connect('consumer', openChannel));
+    this.consuming ??= this.connect('consumer', openChannel);
+    const connection = this.consuming;
     const consumer = new RabbitMqReceiver(subscription, { connection, publisher, declaration, onError });
     this.consumers.add(consumer);
     return consumer;
@@ -209,7 +210,10 @@ export class RabbitMqEventBus extends EventBus {
     }
   }
 
-  /** Whether the exchange of the namespace is missing, or the account may not write to it at all. */
+  /**
+   * Whether RabbitMQ says that the namespace's exchange is missing, or that the account may not write to it. Only its text names
+   * the exchange.
+   */
   private concernsExchange({ message }: Error): boolean {
     return ['no', 'access to'].some((words) => message.includes(`${words} exchange '${this.declaration.exchange}'`));
   }

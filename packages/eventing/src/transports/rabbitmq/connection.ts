@@ -86,7 +86,8 @@ export class Connection {
   }
 
   private async run(): Promise<void> {
-    const socket = (this.socket = new AbortController());
+    const socket = new AbortController();
+    this.socket = socket;
     const model = await this.connect(socket);
     writeTogether(model);
     const session = { model, lost: this.watch(model) };
@@ -175,7 +176,8 @@ export class RenewableChannel {
   /** Calls take turns, so that the error of one does not close the channel of another. */
   run<Result>(work: (channel: Channel) => Promise<Result>): Promise<Result> {
     const running = this.last.then(async () => {
-      const channel = (this.channel ??= await this.open());
+      this.channel ??= await this.open();
+      const { channel } = this;
       try {
         return await work(channel);
       } catch (error) {

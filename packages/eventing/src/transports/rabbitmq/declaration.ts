@@ -124,8 +124,9 @@ export class Declaration {
   }
 
   /**
-   * An exchange without messages, which is created only on a connection that has been open for a while. Its absence shows that the broker is new,
-   * even when a starting process or an administrator has already created the exchange for events.
+   * The name of an exchange that carries no messages. If it disappears, the broker is new. The exchange for events cannot show
+   * that, because a starting process or an administrator may already have created it again. The marker is therefore created only
+   * on a connection that has been open for a while.
    */
   private get marker(): string {
     return `${this.exchange}.marker`;
@@ -146,7 +147,10 @@ export class Declaration {
     return this.subscriptions.filter((subscription) => subscription.service === service);
   }
 
-  /** Resolves with false while a lost exchange stays missing, so that other processes notice it. */
+  /**
+   * If the exchange was lost, this leaves it missing for a while and resolves with false, so that other processes notice the
+   * loss. See `Recovery`.
+   */
   private async declareExchange(channel: RenewableChannel): Promise<boolean> {
     const { exchange, recovery } = this;
     const mayBeLost = recovery.hasSeen(exchange) || recovery.isSpreading;

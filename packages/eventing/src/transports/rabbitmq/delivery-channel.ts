@@ -10,7 +10,7 @@ interface DeliveryChannelOptions {
   readonly prefetch: number;
   /** How long an acknowledgement waits for others. Default 25 ms. */
   readonly gatherAcksMs?: number | undefined;
-  /** Whether a message may come from a series of crashes. Without it the channel starts with its full prefetch. */
+  /** Whether a message may have crashed a process. If this is undefined, the channel starts with its full prefetch. */
   readonly isSuspect: ((message: ConsumeMessage) => boolean) | undefined;
   readonly onMessage: (message: ConsumeMessage, channel: DeliveryChannel) => void;
 }
@@ -73,7 +73,8 @@ export class DeliveryChannel {
     const channel = await options.session.model.createChannel();
     const consumer = new DeliveryChannel(channel, options);
     try {
-      await (consumer.replacing = consumer.replace());
+      consumer.replacing = consumer.replace();
+      await consumer.replacing;
       consumer.replacing = undefined;
       void consumer.limit(consumer.wanted);
       return consumer;

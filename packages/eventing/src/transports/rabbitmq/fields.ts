@@ -63,7 +63,10 @@ export const checkProperties = (properties: Options.Publish): void => {
   }
 };
 
-/** At least the bytes of a header. More than `room` when it does not fit, or when a message cannot carry it. */
+/**
+ * An upper bound for the bytes that a header takes. It exceeds `room` if the header does not fit, or if a message cannot carry
+ * it.
+ */
 export const sizeOfHeader = (name: string, value: unknown, room: number, depth = 0): number => {
   if (value === undefined) return 0;
   return isShortText(name) ? 1 + Buffer.byteLength(name) + sizeOf(value, room, depth) : Infinity;

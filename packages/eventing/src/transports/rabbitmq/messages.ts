@@ -7,7 +7,7 @@ import type { Publication } from './publisher.js';
 
 const contentType = 'application/cloudevents+json';
 
-/** Leaves out a value that is too long for AMQP. The body has it. */
+/** The AMQP properties of an event. A value that is too long for AMQP is left out, because the body has it too. */
 export const propertiesOf = ({ id, type, correlationid, time }: CloudEvent): Options.Publish =>
   propertiesOfCopy({
     contentType,
@@ -128,7 +128,8 @@ export const historyOf = ({ fields, properties }: ConsumeMessage, now: Date): Hi
     exchange: textOf(headers['x-ordermill-exchange'], fields.exchange),
     routingKey: textOf(headers['x-ordermill-routing-key'], fields.routingKey),
   };
-  // Only a dead letter has both headers. It was moved back with them, for example by a shovel, and starts over as after a redrive.
+  // Only a dead letter has both headers, so somebody has moved one back, for example with a shovel. It starts over, as after a
+  // redrive.
   if (headers['x-ordermill-reason'] !== undefined && headers['x-ordermill-failed-at'] !== undefined)
     return {
       failedDeliveries: 0,

@@ -12,8 +12,9 @@ interface PendingCopiesOptions {
 }
 
 /**
- * Tracks the failed messages whose copy is not confirmed yet. While RabbitMQ is short of memory it confirms no copy, and the other messages must
- * still be handled.
+ * A failed message is copied to a retry or dead-letter queue, and acknowledged once RabbitMQ has confirmed the copy. This tracks
+ * the messages that wait for that confirm. While RabbitMQ is short of memory it confirms no copy, so these messages must not fill
+ * the prefetch.
  */
 export class PendingCopies {
   private readonly copies = new Set<Promise<void>>();

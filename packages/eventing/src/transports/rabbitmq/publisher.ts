@@ -37,7 +37,7 @@ export interface PublisherOptions {
   readonly onError: (error: unknown) => void;
 }
 
-const longestFlush = 5_000;
+const flushTimeoutMs = 5_000;
 // Heartbeats show only that the connected node works. A channel can still wait for ever for a queue on another node.
 const msBetweenChecks = 30_000;
 // If the node of a quorum queue's leader is lost, a channel of RabbitMQ 3.10 can refuse all messages for this queue until the node is back. A new
@@ -122,13 +122,14 @@ export class Publisher {
 
   private async run(): Promise<void> {
     const session = await this.options.connection.open(this.stopping.signal);
-    for (let another = true; another && !this.stopping.signal.aborted;) another = await this.serve(session);
+    let reopens = true;
+    while (reopens && !this.stopping.signal.aborted) reopens = await this.serve(session);
   }
 
   /** Publishes on one channel until it is lost. Resolves with true when a new channel should be opened at once. */
   private async serve({ model }: Session): Promise<boolean> {
     const channel = await model.createConfirmChannel();
-    let another = false;
+    let reopens = false;
     channel.on('drain', () => {
       this.writable = true;
       this.pump();
@@ -137,8 +138,8 @@ export class Publisher {
     channel.on('error', (error) => {
       if (this.channel !== channel && this.channel) return;
       this.channel = undefined;
-      another = !this.options.concernsAll?.(error);
-      if (another) this.findRefused(error);
+      reopens = !this.options.concernsAll?.(error);
+      if (reopens) this.findRefused(error);
       else this.options.onError(error);
     });
     // RabbitMQ closes the whole connection for a message that it cannot read. Only such an error has a number as its code.
@@ -151,7 +152,7 @@ export class Publisher {
     const watch = this.watchConfirms();
     await new Promise<void>((resolve) => {
       this.renew = () => {
-        another = true;
+        reopens = true;
         this.channel = undefined;
         resolve();
       };
@@ -170,7 +171,7 @@ export class Publisher {
     if (!this.stopping.signal.aborted) await this.idle();
     for (const pending of this.unconfirmed) this.settle(pending, new Error('no answer in time'));
     await closeChannel(channel);
-    return another;
+    return reopens;
   }
 
   /** Replaces the channel when the same publication is unconfirmed at two checks. */
@@ -183,7 +184,10 @@ export class Publisher {
     }, msBetweenChecks).unref();
   }
 
-  /** The broker has closed the channel or the connection because of one of the unconfirmed publications. */
+  /**
+   * The broker has closed the channel or the connection because of an unconfirmed publication. If there is only one, it fails.
+   * Otherwise all are sent again one at a time, to find the culprit.
+   */
   private findRefused(reason: Error): void {
     const lost = [...this.unconfirmed];
     for (const pending of lost) this.forget(pending);
@@ -201,7 +205,7 @@ export class Publisher {
 
   /** Resolves when no confirm is pending, at the latest after 5 seconds. */
   private async idle(): Promise<void> {
-    if (this.unconfirmed.size > 0) await withDeadline(once(this.events, 'idle'), longestFlush, () => undefined);
+    if (this.unconfirmed.size > 0) await withDeadline(once(this.events, 'idle'), flushTimeoutMs, () => undefined);
   }
 
   private send(channel: ConfirmChannel, pending: Pending): void {

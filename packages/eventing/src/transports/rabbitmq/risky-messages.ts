@@ -23,10 +23,12 @@ export class RiskyMessages {
     return this.lost.has(message) || (this.routes.size > 0 && this.routes.has(routeOf(message)));
   }
 
+  /** Call it for each message that was unconfirmed when the channel closed. */
   add(message: Sent): void {
     this.lost.add(message);
   }
 
+  /** Call it when a message is known to be the culprit. From then on, messages of its size or with its route are risky. */
   refused(message: Sent, reason: Error): void {
     this.lost = new WeakSet();
     if (reason.message.includes('message size')) this.refusedBytes = Math.min(this.refusedBytes, message.body.length);
