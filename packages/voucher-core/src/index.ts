@@ -8,6 +8,7 @@ export {
 export { KnownOrders, RedemptionRepository, VoucherQueries, VoucherRepository } from './application/ports/repositories.js';
 export { VoucherCodes } from './application/ports/voucher-codes.js';
 export { type SentOrder, VoucherPolicy, VoucherPolicyTimeout } from './application/ports/voucher-policy.js';
+export { VoucherReports } from './application/ports/voucher-reports.js';
 export {
   type ListVouchersInput,
   type ReadCustomerVouchers,

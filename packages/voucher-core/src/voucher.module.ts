@@ -19,6 +19,7 @@ import {
   voucherStreams,
 } from './adapters/postgres/repositories.js';
 import { PostgresVoucherQueries, PostgresVoucherUses } from './adapters/postgres/voucher-queries.js';
+import { PostgresVoucherReports } from './adapters/postgres/voucher-reports.js';
 import { AdvanceVoucher } from './application/advance-voucher.js';
 import { ApplyRulePerOrder } from './application/apply-rule-per-order.js';
 import { ApplyVoucherPolicy } from './application/apply-voucher-policy.js';
@@ -36,6 +37,7 @@ import {
 } from './application/ports/repositories.js';
 import { VoucherCodes } from './application/ports/voucher-codes.js';
 import { PolicyCaller, VoucherPolicy, VoucherPolicyTimeout } from './application/ports/voucher-policy.js';
+import { VoucherReports } from './application/ports/voucher-reports.js';
 import { ReadVouchers } from './application/read-vouchers.js';
 import { RedeemVoucher } from './application/redeem-voucher.js';
 import { ReleaseVoucher } from './application/release-voucher.js';
@@ -65,6 +67,7 @@ export const voucherModule = defineService({
     provide(KnownOrders, PostgresKnownOrders, PostgresUnitOfWork);
     provide(VoucherQueries, PostgresVoucherQueries, Database);
     provide(VoucherUses, PostgresVoucherUses, Database);
+    provide(VoucherReports, PostgresVoucherReports, Database);
 
     // Use cases
     use(IssueEarnedVoucher, ApplyVoucherPolicy, VoucherRepository, VoucherCodes, Clock);

@@ -23,7 +23,7 @@ const scope = `
   import { runStandalone } from '@ordermill/standalone';
   import { startTestShop } from '@ordermill/standalone/testing';
   import { ReadVouchers, type SentOrder, VoucherCodes, voucherModule, VoucherPolicy, VoucherRule } from '@ordermill/voucher-core';
-  import { GrantVoucher, VoucherPolicyTimeout } from '@ordermill/voucher-core';
+  import { GrantVoucher, VoucherPolicyTimeout, VoucherReports } from '@ordermill/voucher-core';
   import type Koa from 'koa';
   import type pg from 'pg';
   import type { EntitySchema, MigrationInterface } from 'typeorm';

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { codeLike, currency, decimal, orderId, timestamp, userId } from '../events/fields.js';
-import { listQuery, pageOf, uuidParam } from '../library/fields.js';
+import { listQuery, pageOf, text, uuidParam } from '../library/fields.js';
 import { defineOperation, exampleIds } from '../library/operation.js';
 import { amountInput, compactCode, inAnyCase, isPseudonym } from './fields.js';
 
@@ -164,5 +164,64 @@ export const voucherOperations = {
       earned: { summary: 'An earned voucher', params: { code: exampleIds.voucherCode }, leadsTo: 'voucher_not_revocable' },
       unknown: { summary: 'An unknown code', params: { code: exampleIds.unknownVoucherCode }, leadsTo: 'voucher_not_found' },
     },
+  }),
+} as const;
+
+export const allVouchersQuery = listQuery.extend({
+  status: inAnyCase(voucherStatus).optional(),
+  search: text(255)
+    .trim()
+    .min(1, 'must not be empty')
+    .optional()
+    .meta({ description: 'A whole voucher code, in any case and with or without dashes, or the exact id of a customer.' }),
+});
+
+export const customerVoucher = voucherResponse.extend({ userId });
+
+const voucherSum = z.object({ count: z.int(), amount: decimal });
+
+export const voucherTotal = z
+  .object({
+    currency,
+    ...voucherSum.shape,
+    usable: voucherSum.meta({ description: 'Customers can redeem these now.' }),
+    locked: voucherSum.meta({ description: 'The orders that earned these are not delivered yet.' }),
+    overdue: voucherSum.meta({ description: 'These are past `expiresAt`, and are about to get the status `expired`.' }),
+    erased: voucherSum.meta({ description: 'These belong to erased customers, so nobody can redeem them.' }),
+  })
+  .meta({
+    description: 'All vouchers of a currency with the status `issued`. Each is in the last of the four parts that fits it.',
+  });
+
+export type AllVouchersQuery = z.infer<typeof allVouchersQuery>;
+export type CustomerVoucher = z.infer<typeof customerVoucher>;
+export type VoucherTotal = z.infer<typeof voucherTotal>;
+
+export const voucherReportOperations = {
+  listAllVouchers: defineOperation({
+    method: 'get',
+    path: '/api/vouchers/all',
+    tag: 'Vouchers',
+    summary: 'List the vouchers of all customers, newest first',
+    access: 'admin',
+    query: allVouchersQuery,
+    responses: { 200: { description: 'A page.', body: pageOf(customerVoucher) } },
+    examples: {
+      outstanding: { summary: 'Outstanding', query: { status: 'issued' }, leadsTo: 200 },
+      code: { summary: 'By code', query: { search: exampleIds.voucherCode }, leadsTo: 200 },
+      customer: { summary: 'By customer', query: { search: 'demo' }, leadsTo: 200 },
+    },
+  }),
+
+  getVoucherTotals: defineOperation({
+    method: 'get',
+    path: '/api/vouchers/totals',
+    tag: 'Vouchers',
+    summary: 'Sum up the outstanding vouchers',
+    description: 'It reads every voucher with the status `issued`, so do not poll it every few seconds.',
+    access: 'admin',
+    query: z.strictObject({}),
+    responses: { 200: { description: 'One entry for each currency.', body: z.object({ data: z.array(voucherTotal) }) } },
+    examples: { now: { summary: 'The totals', leadsTo: 200 } },
   }),
 } as const;

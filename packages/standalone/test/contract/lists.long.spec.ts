@@ -113,6 +113,8 @@ describe('Lists', () => {
     '/api/orders': ofUsers,
     '/api/payments': ofUsers,
     '/api/vouchers': ofUsers,
+    '/api/vouchers/all': [...ofUsers, ['search', ' '], ['search', 'x'.repeat(256)]],
+    '/api/vouchers/totals': [['status', 'issued']],
     '/api/events': [
       ['limit', '1001'],
       ['after', '-1'],

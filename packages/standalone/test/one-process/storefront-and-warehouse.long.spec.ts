@@ -122,6 +122,10 @@ describe('A shop with a storefront and a warehouse', () => {
       warehouse.post({ amount: 1, customer: { id: 'demo' } }),
       cancel(warehouse, id),
       ...[customer, warehouse].map((client) => client.call('/api/vouchers?userId=ann')),
+      ...[customer, storefront, warehouse, packer].flatMap((client) => [
+        client.call('/api/vouchers/all'),
+        client.call('/api/vouchers/totals'),
+      ]),
       ...[customer, storefront].flatMap((client) => [
         post(client, `/api/orders/${id}/send`),
         post(client, `/api/orders/${id}/deliver`),

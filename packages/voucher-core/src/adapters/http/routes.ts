@@ -1,7 +1,14 @@
-import { type GrantedVoucherResponse, voucherOperations, type VoucherResponse } from '@ordermill/contracts';
+import {
+  type GrantedVoucherResponse,
+  voucherOperations,
+  voucherReportOperations,
+  type VoucherResponse,
+} from '@ordermill/contracts';
+import { Clock } from '@ordermill/kernel';
 import { hasRole, isAdmin, mount, requireAnyRole, type Resolve } from '@ordermill/service-kit';
 import { ManageVouchers } from '../../application/manage-vouchers.js';
 import { VoucherUses } from '../../application/ports/repositories.js';
+import { VoucherReports } from '../../application/ports/voucher-reports.js';
 import { ReadVouchers } from '../../application/read-vouchers.js';
 import type { GrantedVoucher } from '../../domain/grant.js';
 import type { Voucher } from '../../domain/voucher.js';
@@ -10,6 +17,8 @@ export const voucherRoutes = (get: Resolve) => {
   const readVouchers = get(ReadVouchers);
   const manageVouchers = get(ManageVouchers);
   const uses = get(VoucherUses);
+  const reports = get(VoucherReports);
+  const clock = get(Clock);
   const toResponses = async (vouchers: readonly Voucher[]): Promise<VoucherResponse[]> => {
     const usedBy = await uses.of(vouchers);
     return vouchers.map(({ userId: _owner, version: _version, ...voucher }) => ({
@@ -17,12 +26,19 @@ export const voucherRoutes = (get: Resolve) => {
       usedBy: usedBy.get(voucher.code) ?? null,
     }));
   };
-  return mount(voucherOperations, {
+  const operations = { ...voucherOperations, ...voucherReportOperations };
+  return mount(operations, {
     listVouchers: async ({ query, user, ctx }) => {
       if (query.userId !== undefined) requireAnyRole(ctx, 'storefront', 'admin');
       const { data, nextCursor } = await readVouchers.list({ ...query, userId: query.userId ?? user.userId });
       return { data: await toResponses(data), nextCursor };
     },
+    listAllVouchers: async ({ query }) => {
+      const { data, nextCursor } = await reports.list(query);
+      const responses = await toResponses(data);
+      return { data: data.map(({ userId }, index) => ({ ...responses[index], userId })), nextCursor };
+    },
+    getVoucherTotals: async () => ({ data: await reports.totals(clock.now()) }),
     getVoucher: async ({ params, query, user, ctx }) => {
       const userId = hasRole(ctx, 'storefront', 'admin') ? query.userId : user.userId;
       const voucher = await readVouchers.find({ code: params.code, ...(userId !== undefined && { userId }) });

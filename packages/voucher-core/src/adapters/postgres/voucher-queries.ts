@@ -37,7 +37,7 @@ export class PostgresVoucherQueries extends VoucherQueries {
 
   override async findByCode(code: string): Promise<Voucher | undefined> {
     const row = await this.database.findRow(voucherView, { code });
-    return row ? (await this.toVouchers([row]))[0] : undefined;
+    return row ? (await toVouchers(this.database, [row]))[0] : undefined;
   }
 
   override async list(userId: string, { status, ...query }: VoucherListQuery): Promise<Page<Voucher>> {
@@ -46,19 +46,20 @@ export class PostgresVoucherQueries extends VoucherQueries {
       ['status =', status],
     ] as const;
     const { rows, nextCursor } = await readPage(this.database, voucherView, 'orderId', where, query);
-    return { data: await this.toVouchers(rows), nextCursor };
-  }
-
-  private async toVouchers(rows: readonly VoucherRow[]): Promise<Voucher[]> {
-    if (rows.length === 0) return [];
-    const granted = await this.database.query<{ code: string }>({
-      text: `select code from vouchers where code = any($1) and ${isGrantedSql}`,
-      values: [rows.map(({ code }) => code)],
-    });
-    const codes = new Set(granted.map(({ code }) => code));
-    return rows.map((row) => (codes.has(row.code) ? { ...fromRow(row), isGranted: true } : fromRow(row)));
+    return { data: await toVouchers(this.database, rows), nextCursor };
   }
 }
+
+/** Adds `isGranted`, which only the log records. */
+export const toVouchers = async (database: Database, rows: readonly VoucherRow[]): Promise<Voucher[]> => {
+  if (rows.length === 0) return [];
+  const granted = await database.query<{ code: string }>({
+    text: `select code from vouchers where code = any($1) and ${isGrantedSql}`,
+    values: [rows.map(({ code }) => code)],
+  });
+  const codes = new Set(granted.map(({ code }) => code));
+  return rows.map((row) => (codes.has(row.code) ? { ...fromRow(row), isGranted: true } : fromRow(row)));
+};
 
 export class PostgresVoucherUses implements VoucherUses {
   constructor(private readonly database: Database) {}
