@@ -1,5 +1,6 @@
 // The calls of the back office. Most are for admins only.
 import type {
+  CustomerVoucher,
   GrantedVoucherResponse,
   GrantVoucherBody,
   OrderNote,
@@ -8,6 +9,7 @@ import type {
   PaymentResponse,
   Refund,
   VoucherResponse,
+  VoucherTotal,
 } from '@ordermill/contracts';
 import { keepPreviousData, queryOptions, useMutation, useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
@@ -39,6 +41,26 @@ export const customerVouchersQuery = (userId: string) => read<Page<VoucherRespon
 
 export const voucherQuery = (code: string) => queryOf<VoucherResponse>([...vouchersKey, 'code', code], `/api/vouchers/${code}`);
 
+export const allVouchersQuery = (filter: Parameters) =>
+  queryOptions({
+    ...read<Page<CustomerVoucher>>('/api/vouchers/all', filter),
+    select: (page) => expectEntriesWith(['code', 'userId', 'expiresAt'], page),
+  });
+
+/** The totals read every outstanding voucher, so they are polled rarely, and a change of an order does not reload them. */
+export const voucherTotalsQuery = queryOptions({
+  ...queryOf<Pick<Page<VoucherTotal>, 'data'>>([...vouchersKey, 'totals'], '/api/vouchers/totals'),
+  select: (totals) => expectEntriesWith(['usable', 'locked', 'overdue', 'erased'], totals),
+  staleTime: 0,
+  refetchInterval: 60_000,
+});
+
+/** An extension may have had a route before Ordermill did, and then answers in its place. */
+const expectEntriesWith = <Body extends { readonly data: readonly object[] }>(fields: readonly string[], body: Body): Body => {
+  if (Array.isArray(body?.data) && body.data.every((entry) => fields.every((field) => field in entry))) return body;
+  throw new Error('An extension of this shop answers in place of Ordermill. The log of the voucher service names its route.');
+};
+
 const useVoucherAction = <Body>(path: string) => {
   const client = useQueryClient();
   const [action] = useState(() => new IdempotentAction());
@@ -46,7 +68,11 @@ const useVoucherAction = <Body>(path: string) => {
     mutationFn: (body: Body) =>
       action.run(body, (idempotencyKey) => request<GrantedVoucherResponse>(path, { method: 'POST', body, idempotencyKey })),
     onSettled: () =>
-      Promise.all([[...ordersKey, '/api/vouchers'], vouchersKey].map((queryKey) => client.invalidateQueries({ queryKey }))),
+      Promise.all(
+        [[...ordersKey, '/api/vouchers'], [...ordersKey, '/api/vouchers/all'], vouchersKey].map((queryKey) =>
+          client.invalidateQueries({ queryKey }),
+        ),
+      ),
   });
 };
 

@@ -21,15 +21,15 @@ export interface Field<Name extends string> {
   readonly flex?: string;
   /** Makes the field a list. */
   readonly choices?: readonly Choice[];
-  /** The error to show for a text, or null. */
-  readonly check?: (text: string) => string | null;
+  /** The error to show for a text, or null. `values` has the texts of all fields. */
+  readonly check?: (text: string, values: Readonly<Partial<Record<string, string>>>) => string | null;
   /** Marks the field. By default it is required if `check` refuses an empty text. */
   readonly isRequired?: boolean;
   /** False hides the field. */
   readonly isOffered?: boolean;
 }
 
-const isRequired = (field: Field<string>): boolean => field.isRequired ?? Boolean(field.check?.(''));
+const isRequired = (field: Field<string>): boolean => field.isRequired ?? Boolean(field.check?.('', {}));
 
 /** Explains the asterisks. Screen readers say "required" at each field instead. */
 export const RequiredLegend = (): ReactNode => (
@@ -130,7 +130,7 @@ const Form = <Name extends string, Body, Answer>(
   const submit = (event?: SyntheticEvent): void => {
     event?.preventDefault();
     setChecked(true);
-    if (action.isPending || !isPossible(values) || offered.some(({ name, check }) => check?.(values[name]))) return;
+    if (action.isPending || !isPossible(values) || offered.some(({ name, check }) => check?.(values[name], values))) return;
     const succeeded = (answer: Answer): void => {
       confirm.onClose();
       toast(done(answer));
@@ -143,7 +143,7 @@ const Form = <Name extends string, Body, Answer>(
     setTexts({ ...texts, [name]: text });
   };
   const errorAt = ({ name, label, check }: Field<Name>): string | undefined =>
-    (isChecked ? check?.(values[name]) : null) ?? (refused[name] && `${label} ${refused[name]}`);
+    (isChecked ? check?.(values[name], values) : null) ?? (refused[name] && `${label} ${refused[name]}`);
   return (
     <form onSubmit={submit} noValidate>
       <Confirm

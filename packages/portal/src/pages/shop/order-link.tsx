@@ -36,7 +36,12 @@ export const OrderLink = ({ id }: { readonly id: string }): ReactNode => {
   );
 };
 
-const titles: Readonly<Record<string, string>> = { '': 'Today', 'to-send': 'To send', 'on-the-way': 'On the way' };
+const titles: Readonly<Record<string, string>> = {
+  '': 'Today',
+  'to-send': 'To send',
+  'on-the-way': 'On the way',
+  vouchers: 'Vouchers',
+};
 
 /** Leads from an order back to the list that opened it. */
 export const BackLink = (): ReactNode => {

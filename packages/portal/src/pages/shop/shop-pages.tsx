@@ -14,6 +14,7 @@ const OrderPage = lazyPart(async () => (await import('./order-page.js')).OrderPa
 const OrdersPage = lazyPart(async () => (await import('./orders-page.js')).OrdersPage);
 const ToSendPage = lazyPart(async () => (await import('./to-send-page.js')).ToSendPage);
 const TodayPage = lazyPart(async () => (await import('./today-page.js')).TodayPage);
+const VouchersPage = lazyPart(async () => (await import('./vouchers-page.js')).VouchersPage);
 const WarehouseOrderPage = lazyPart(async () => (await import('./warehouse-order-page.js')).WarehouseOrderPage);
 
 const warehouseTabs = [
@@ -26,6 +27,7 @@ const adminTabs = [
   { path: 'orders', text: 'Orders' },
   ...warehouseTabs,
   { path: 'ledger', text: 'Ledger' },
+  { path: 'vouchers', text: 'Vouchers' },
 ];
 
 /** The merchant's back office: the pages under `/shop`, for admins and the warehouse. */
@@ -60,6 +62,7 @@ const AdminPages = (): ReactNode => (
   <Routes>
     <Route index element={<TodayPage />} />
     <Route path="ledger" element={<LedgerPage />} />
+    <Route path="vouchers" element={<VouchersPage />} />
     <Route path="orders" element={<OrdersPage />} />
     <Route path="orders/new" element={<EnterOrderPage />} />
     <Route path="orders/:id" element={<OrderPage />} />

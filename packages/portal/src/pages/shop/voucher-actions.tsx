@@ -2,11 +2,12 @@
 import type { VoucherResponse } from '@ordermill/contracts';
 import type { ReactNode } from 'react';
 import { useGrantVoucher, useRevokeVoucher } from '../../api/shop.js';
+import { currencyCodes, currencyLabel } from '../../format/currencies.js';
 import { dateOnly } from '../../format/dates.js';
 import { showMoney } from '../../format/money.js';
 import { priceProblem, readAmount } from '../../format/typed-numbers.js';
 import type { OrderProps } from '../order-view.js';
-import { FormDialog } from './form-dialog.js';
+import { FormDialog, required } from './form-dialog.js';
 
 export const GrantVoucher = ({ order: { userId, currency, customer } }: OrderProps): ReactNode => (
   <FormDialog
@@ -19,12 +20,59 @@ export const GrantVoucher = ({ order: { userId, currency, customer } }: OrderPro
     failed="The voucher was not given"
     action={useGrantVoucher()}
     toBody={({ amount }) => ({ userId, amount: readAmount(amount, currency).value ?? amount, currency })}
-    done={({ code, expiresAt }) => `The voucher ${code} can be used until ${dateOnly(expiresAt)}.`}
+    done={describeGranted}
   >
     {customer?.name ?? 'The customer'} can use it at once, for one order in {currency}; any rest is lost. It stays valid if this
     order is cancelled or refunded.
   </FormDialog>
 );
+
+interface GrantProps {
+  /** The form suggests the customer and the currency, and the admin can change both. */
+  readonly userId: string | undefined;
+  readonly currency: string;
+}
+
+export const GrantVoucherToAnyone = (suggested: GrantProps): ReactNode => (
+  <FormDialog
+    label="Give voucher…"
+    button={{ variant: 'filled' }}
+    title="Give a voucher"
+    fields={[
+      {
+        name: 'userId',
+        label: 'Customer id',
+        description: 'As on the customer’s orders, not a name.',
+        value: suggested.userId,
+        check: required,
+      },
+      {
+        name: 'amount',
+        label: 'Value',
+        kind: 'amount',
+        flex: '1 1 100px',
+        check: (text, { currency = suggested.currency }) => priceProblem(text, currency),
+      },
+      {
+        name: 'currency',
+        label: 'Currency',
+        flex: '2 1 160px',
+        value: suggested.currency,
+        choices: currencyCodes.map((code) => ({ value: code, label: currencyLabel(code) })),
+      },
+    ]}
+    act="Give voucher"
+    failed="The voucher was not given"
+    action={useGrantVoucher()}
+    toBody={({ userId, amount, currency }) => ({ userId, amount: readAmount(amount, currency).value ?? amount, currency })}
+    done={describeGranted}
+  >
+    The customer can use it at once, for one order in its currency; any rest is lost.
+  </FormDialog>
+);
+
+const describeGranted = ({ code, expiresAt }: Pick<VoucherResponse, 'code' | 'expiresAt'>): string =>
+  `The voucher ${code} can be used until ${dateOnly(expiresAt)}.`;
 
 export const RevokeVoucher = ({ voucher }: { readonly voucher: VoucherResponse }): ReactNode => {
   const { code, amount, currency, status } = voucher;

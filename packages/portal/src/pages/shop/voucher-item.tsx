@@ -7,7 +7,13 @@ import { voucherBadge } from '../../format/words.js';
 import { OrderLink } from './order-link.js';
 import { RevokeVoucher } from './voucher-actions.js';
 
-export const VoucherItem = ({ voucher }: { readonly voucher: VoucherResponse }): ReactNode => {
+interface VoucherItemProps {
+  readonly voucher: VoucherResponse;
+  /** Shown below the code, such as the customer. */
+  readonly children?: ReactNode;
+}
+
+export const VoucherItem = ({ voucher, children }: VoucherItemProps): ReactNode => {
   const { code, amount, currency, status, expiresAt, orderId, isGranted, usedBy } = voucher;
   return (
     <li>
@@ -17,6 +23,7 @@ export const VoucherItem = ({ voucher }: { readonly voucher: VoucherResponse }):
         </Text>
         <StatusBadge badge={voucherBadge(voucher)} />
       </Group>
+      {children}
       <Group justify="space-between" gap={4} mt={4}>
         <Text size="sm" c="dimmed">
           <Money amount={amount} currency={currency} /> from {isGranted ? 'the shop' : <OrderLink id={orderId} />}
