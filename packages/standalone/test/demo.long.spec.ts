@@ -1,7 +1,7 @@
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { OrderResponse, Page, PaymentCaseList } from '@ordermill/contracts';
+import type { OrderResponse, Page, PaymentCaseList, VoucherResponse } from '@ordermill/contracts';
 import { freePorts, mainOf, ShellCommand, startProgram, stopPrograms, temporaryDirectory, until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { type Client, clientOf } from './support/client.js';
@@ -67,6 +67,12 @@ describe('The demo', () => {
     expect((await findOrders(me, '&onHold=true')).map(({ holdReason }) => holdReason)).to.have.members(['admin', 'dispute_lost']);
     for (const filter of ['returns=open', 'fulfilment=partial'])
       expect(await findOrders(clientOf(firstUrl, 'thisisapackertoken'), `&${filter}`), filter).to.have.length(1);
+    const vouchers = await until(
+      async () => (await read<Page<VoucherResponse>>(me, '/api/vouchers/all')).data,
+      (all) => all.some(({ status }) => status === 'expired'),
+    );
+    const states = vouchers.map(({ status, locked }) => (locked ? 'locked' : status));
+    expect(new Set(states)).to.have.all.keys('issued', 'locked', 'redeemed', 'expired', 'revoked');
     const cases = await listCases(me);
     expect(cases.map(({ kind, reason }) => `${kind} ${reason}`)).to.have.members([
       'refund refund_failed',

@@ -1,4 +1,11 @@
-import { type DeadLetterSummaryResponse, orderNumberOf, type OrderResponse, type Page } from '@ordermill/contracts';
+import {
+  type DeadLetterSummaryResponse,
+  type GrantedVoucherResponse,
+  orderNumberOf,
+  type OrderResponse,
+  type Page,
+} from '@ordermill/contracts';
+import { dayMs } from '@ordermill/service-kit';
 import type { DemoCalendar } from './calendar.js';
 import { type Actors, SampleOrder } from './sample-order.js';
 
@@ -11,7 +18,12 @@ const strainer = { name: 'Tea strainer', sku: 'STR-1', price: '12.00' };
 const postage = { name: 'Postage', price: '4.90', kind: 'shipping' };
 const freePostage = { name: 'Free postage', price: '-4.90', kind: 'shipping' };
 
-const buildCustomer = (id: string, firstName: string, address: object): object => {
+interface Buyer {
+  readonly customer: { readonly id: string; readonly name: string; readonly email: string };
+  readonly shippingAddress: object;
+}
+
+const buildCustomer = (id: string, firstName: string, address: object): Buyer => {
   const name = `${firstName} Example`;
   return { customer: { id, name, email: `${firstName.toLowerCase()}@example.org` }, shippingAddress: { name, ...address } };
 };
@@ -30,14 +42,16 @@ const dan = buildCustomer('storefront:4', 'Dan', { line1: 'Molenstraat 4', posta
 /** The simulated gateway refuses the first refund to this card. */
 const cardThatRefusesRefund = '4000000000005126';
 
-const weekMs = 7 * 24 * 3_600_000;
+const weekMs = 7 * dayMs;
 
 interface Sample {
   /** The lists of the portal show it, so it names the state that the order illustrates. */
   readonly description: string;
   readonly daysAgo: number;
-  readonly buyer: object;
+  readonly buyer: Buyer;
   readonly items: readonly object[];
+  /** The value of a voucher that the shop gives to the buyer, and that the order uses. */
+  readonly voucher?: string;
   readonly advance: (order: SampleOrder, actors: Actors) => Promise<unknown>;
 }
 
@@ -47,6 +61,13 @@ const payAndDeliver = async (order: SampleOrder): Promise<void> => {
   await order.deliver();
 };
 
+const grantVoucher = (
+  { admin }: Actors,
+  { customer }: Buyer,
+  amount: string,
+  expiresAt?: Date,
+): Promise<GrantedVoucherResponse> => admin.post('/api/vouchers', { userId: customer.id, amount, expiresAt });
+
 const situations: readonly Sample[] = [
   {
     description: 'Delivered, and earned a voucher',
@@ -54,6 +75,24 @@ const situations: readonly Sample[] = [
     buyer: ada,
     items: [teapot, { ...mug, quantity: 2 }],
     advance: payAndDeliver,
+  },
+  {
+    description: 'Paid in part with a voucher',
+    daysAgo: 24,
+    buyer: cleo,
+    items: [mug, tea, postage],
+    voucher: '10.00',
+    advance: payAndDeliver,
+  },
+  {
+    description: 'Came late, and the voucher for that has expired',
+    daysAgo: 17,
+    buyer: dan,
+    items: [strainer, postage],
+    advance: async (order, actors) => {
+      await payAndDeliver(order);
+      await grantVoucher(actors, dan, '3.00', new Date(Date.parse(order.placed.createdAt) + weekMs));
+    },
   },
   {
     description: 'The mug came back and was refunded',
@@ -116,7 +155,8 @@ const situations: readonly Sample[] = [
     daysAgo: 3,
     buyer: ben,
     items: [strainer, postage],
-    advance: async (order, { admin }) => {
+    advance: async (order, actors) => {
+      const { admin } = actors;
       await order.payByCard();
       await order.sendParcel();
       const replacement = await admin.post<OrderResponse>('/api/orders', {
@@ -128,6 +168,10 @@ const situations: readonly Sample[] = [
         metadata: { replaces: order.placed.id },
       });
       await admin.waitFor<OrderResponse>(`/api/orders/${replacement.id}`, ({ status }) => status === 'confirmed');
+      // The first voucher of apology has a mistyped value.
+      const { code } = await grantVoucher(actors, ben, '80.00');
+      await admin.post(`/api/vouchers/${code}/revoke`);
+      await grantVoucher(actors, ben, '8.00');
     },
   },
   {
@@ -275,8 +319,16 @@ export const addSamples = async (actors: Actors, calendar: DemoCalendar): Promis
 const addDay = async (samples: readonly Sample[], actors: Actors): Promise<void> => {
   const placed: { readonly order: OrderResponse; readonly advance: Sample['advance'] }[] = [];
   for (const sample of samples) {
-    const { description, buyer, items, advance } = sample;
-    const body = { ...buyer, description, items, paymentMode: 'manual', reference: `WEB-${1001 + oldestFirst.indexOf(sample)}` };
+    const { description, buyer, items, voucher, advance } = sample;
+    const voucherCode = voucher && (await grantVoucher(actors, buyer, voucher)).code;
+    const body = {
+      ...buyer,
+      description,
+      items,
+      voucherCode,
+      paymentMode: 'manual',
+      reference: `WEB-${1001 + oldestFirst.indexOf(sample)}`,
+    };
     placed.push({ order: await actors.storefront.post('/api/orders', body), advance });
   }
   await Promise.all(placed.map(({ order, advance }) => advance(new SampleOrder(actors, order), actors)));
