@@ -29,15 +29,29 @@ declare module '../ports/repositories.js' {
   }
 }
 
-// Each of these takes the place of a dependency that neither the constructor nor the repository has.
-const noApprovers: Approvers = { names: [] };
-const noRules: ShopRules = { placement: 'customer', fulfilment: 'timer' };
-const noPayments: PaymentSummaries = { of: () => Promise.resolve(new Map()) };
+// Each of these takes the place of a dependency that neither the constructor nor the repository has. `keepsSafeguards` looks for them.
 
-const addedByRepository: Approvers = { names: [] };
+class MissingApprovers implements Approvers {
+  readonly names = [];
+}
+
+class MissingRules implements ShopRules {
+  readonly placement = 'customer';
+  readonly fulfilment = 'timer';
+}
+
+class MissingPayments implements PaymentSummaries {
+  of(): ReturnType<PaymentSummaries['of']> {
+    return Promise.resolve(new Map());
+  }
+}
 
 /** A subclass that overrides every method may pass no repository at all. */
 const safeguardsOf = (orders: OrderRepository | undefined): Safeguards => orders?.safeguards ?? {};
+
+/** For a `PlaceOrder` that was given no approvers. It needs none if its repository adds the approvals. */
+const defaultApprovers = (orders: OrderRepository): Approvers =>
+  safeguardsOf(orders).approvers ? { names: [] } : new MissingApprovers();
 
 /** A subclass or a repository may set its policy after the constructor has run. */
 const lookUpOnEachCall = (findPolicy: () => OrderPolicy | undefined): OrderPolicy => ({
@@ -54,19 +68,18 @@ export class PlaceOrder extends PlainPlaceOrder {
     approvers?: Approvers,
     private readonly policy?: OrderPolicy,
   ) {
-    const fallback = safeguardsOf(orders).approvers ? addedByRepository : noApprovers;
     super(
       orders,
       ids,
       clock,
-      approvers ?? fallback,
+      approvers ?? defaultApprovers(orders),
       lookUpOnEachCall(() => PlaceOrder.policyOf(this)),
     );
   }
 
   /** Whether the orders that this instance places wait for `ORDER_APPROVALS`. */
   static keepsSafeguards(useCase: PlaceOrder): boolean {
-    return useCase['approvers'] !== noApprovers;
+    return !(useCase['approvers'] instanceof MissingApprovers);
   }
 
   /** The policy that this instance asks. */
@@ -84,12 +97,12 @@ export class CancelOrder extends PlainCancelOrder {
     payments: PaymentSummaries | undefined = safeguardsOf(orders).payments,
     warnings: Warnings = console,
   ) {
-    super(orders, clock, rules ?? noRules, payments ?? noPayments, warnings);
+    super(orders, clock, rules ?? new MissingRules(), payments ?? new MissingPayments(), warnings);
   }
 
   /** Whether this instance knows who may cancel a sent order, and how much of a partly sent order is left to refund. */
   static keepsSafeguards(useCase: CancelOrder): boolean {
-    return useCase['rules'] !== noRules && useCase['payments'] !== noPayments;
+    return !(useCase['rules'] instanceof MissingRules || useCase['payments'] instanceof MissingPayments);
   }
 }
 

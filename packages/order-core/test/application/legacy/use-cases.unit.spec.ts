@@ -49,6 +49,6 @@ describe('keepsSafeguards', () => {
     expect(PlaceOrder.keepsSafeguards(Object.create(PlaceOrder.prototype) as PlaceOrder)).to.equal(true);
     expect(PlaceOrder.keepsSafeguards(new Proxy(new PlaceOrder(guarded, ids, clock), {}))).to.equal(true);
     expect(PlaceOrder.keepsSafeguards(new Proxy(new PlaceOrder(bare, ids, clock), {}))).to.equal(false);
-    expect(PlaceOrder.keepsSafeguards(Object.assign(new PlaceOrder(bare, ids, clock), { approvers }) as never)).to.equal(true);
+    expect(PlaceOrder.keepsSafeguards(Object.assign(new PlaceOrder(bare, ids, clock), { approvers }))).to.equal(true);
   });
 });
