@@ -70,6 +70,7 @@ export class PlaceOrder {
     const placement = pricePlacement(request);
 
     const id = request.orderId ?? this.ids.next();
+    // A repeat must return the existing order, even if the policy would refuse it by now.
     const isRepeat = request.orderId !== undefined && (await orderExists(this.orders, id));
     if (!isRepeat)
       await askPolicy(this.boundPolicy, { ...placement, id, placedBy: request.userId, isTrusted: request.mayDiscount });

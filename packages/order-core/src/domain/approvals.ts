@@ -1,25 +1,17 @@
+import type { EventOf } from '@ordermill/contracts';
 import { cancel } from './cancellation.js';
 import { endHolds, held, pendingApprovalsOf } from './holds.js';
-import { readHold } from './stored-holds.js';
 import type { Hold, Order, OrderEvent, Origin } from './order.js';
 
 // A new order gets one hold for each service that must approve it. An answer counts only while the hold of its service is open. So a
 // second answer changes nothing, and neither does one that arrives after a cancellation or an admin's skip. `reject` has the one exception.
 
 /**
- * Adds the holds that the events of a new order lack. Other events stay as they are. Each `order.held` names its service in
- * `approver` and has the reason `admin`, but the order's `holdReason` stays null unless a dispute or an admin also holds the
- * order.
+ * The events that hold a new order until each approver has answered. Each `order.held` names its service in `approver` and has the reason
+ * `admin`, but the order's `holdReason` stays null unless a dispute or an admin also holds the order.
  */
-export const withApprovals = (events: readonly OrderEvent[], approvers: readonly string[]): readonly OrderEvent[] => {
-  const [created, ...rest] = events;
-  if (created?.type !== 'order.created') return events;
-  const given = rest.flatMap((event) => (event.type === 'order.held' ? [readHold(event)] : []));
-  const holds = approvers
-    .filter((approver) => !given.some((hold) => isApprovalBy(approver, hold)))
-    .map((approver) => held({ at: created.time, actor: 'order' }, { kind: 'approval', approver }, created.data));
-  return [created, ...holds, ...rest];
-};
+export const holdForApprovals = ({ time, data }: EventOf<'order.created'>, approvers: readonly string[]): readonly OrderEvent[] =>
+  approvers.map((approver) => held({ at: time, actor: 'order' }, { kind: 'approval', approver }, data));
 
 const isApprovalBy = (approver: string, hold: Hold): boolean => hold.kind === 'approval' && hold.approver === approver;
 

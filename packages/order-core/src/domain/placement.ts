@@ -1,7 +1,7 @@
 import type { EventOf, OrderDetails } from '@ordermill/contracts';
 import { DomainError, formatMoney, parseMoney, subtractMoney } from '@ordermill/kernel';
 import { givenAddress } from './address.js';
-import { withApprovals } from './approvals.js';
+import { holdForApprovals } from './approvals.js';
 import { isOnHold } from './holds.js';
 import { basicsOf, type Order, type OrderEvent, type OrderState, type Origin } from './order.js';
 import { hasUnsentGoods } from './pieces.js';
@@ -21,12 +21,14 @@ export interface NewOrder {
   readonly approvers?: readonly string[] | undefined;
 }
 
+/** Creates the order, and holds it for its approvals. Placing an order again changes nothing. */
 export const place = (
   { at: time, actor, placement: { items, ...placement }, approvers = [] }: Origin & NewOrder,
   order: OrderState,
 ): readonly OrderEvent[] => {
   if (order) return [];
-  return withApprovals([{ type: 'order.created', time, actor, data: { ...placement, items: [...items] } }], approvers);
+  const placed: EventOf<'order.created'> = { type: 'order.created', time, actor, data: { ...placement, items: [...items] } };
+  return [placed, ...holdForApprovals(placed, approvers)];
 };
 
 export interface Discount {

@@ -4,9 +4,10 @@ import type { Safeguards } from '../../application/legacy/use-cases.js';
 import { type PaymentSummaries, type ReceivedEvent, Timeline, type TimelineRecorder } from '../../application/ports/history.js';
 import type { OrderPolicy } from '../../application/ports/order-policy.js';
 import { OrderRepository } from '../../application/ports/repositories.js';
-import { withApprovals } from '../../domain/approvals.js';
-import type { Decision, Order } from '../../domain/order.js';
+import { holdForApprovals } from '../../domain/approvals.js';
+import type { Decision, Order, OrderEvent } from '../../domain/order.js';
 import type { Approvers, ShopRules } from '../../domain/rules.js';
+import { readHold } from '../../domain/stored-holds.js';
 import { LiveUpdates as PlainLiveUpdates } from '../http/live/live-updates.js';
 import { PostgresOrderChanges } from '../postgres/changes/order-changes.js';
 
@@ -48,10 +49,19 @@ export class WithSafeguards extends OrderRepository {
   }
 
   override change(orderId: string, decide: Decision): Promise<Order> {
-    return this.orders.change(orderId, (order) => withApprovals(decide(order), this.approvers.names));
+    return this.orders.change(orderId, (order) => addMissingApprovals(decide(order), this.approvers.names));
   }
 
   override start(orderId: string, decide: Decision): Promise<Order> {
-    return this.orders.start(orderId, (order) => withApprovals(decide(order), this.approvers.names));
+    return this.orders.start(orderId, (order) => addMissingApprovals(decide(order), this.approvers.names));
   }
 }
+
+/** A subclass of `PlaceOrder` may not know the approvers. Our own `PlaceOrder` has added every hold already, so its events stay as they are. */
+const addMissingApprovals = (events: readonly OrderEvent[], approvers: readonly string[]): readonly OrderEvent[] => {
+  const [created, ...rest] = events;
+  if (created?.type !== 'order.created') return events;
+  const holds = rest.flatMap((event) => (event.type === 'order.held' ? [readHold(event)] : []));
+  const missing = approvers.filter((name) => !holds.some((hold) => hold.kind === 'approval' && hold.approver === name));
+  return [created, ...holdForApprovals(created, missing), ...rest];
+};
