@@ -62,7 +62,7 @@ export type OrderCommand = Origin &
 export const decide = (command: OrderCommand, order: OrderState): readonly OrderEvent[] => {
   if (command.type === 'place') return place(command, order);
   if (!order) throw orderNotFound();
-  if ('shippingAddress' in command || ('shipment' in command && command.shipment)) expectNotErased(order);
+  if (hasAddressOrTracking(command)) expectNotErased(order);
   switch (command.type) {
     case 'discount':
       return applyDiscount(command, order);
@@ -110,4 +110,12 @@ export const decide = (command: OrderCommand, order: OrderState): readonly Order
     case 'cancel-return':
       return cancelReturn(command, order);
   }
+};
+
+/** Both are personal data, which an erased order must not get. */
+const hasAddressOrTracking = (command: OrderCommand): boolean => {
+  const { type } = command;
+  if (type === 'send' || type === 'deliver' || type === 'send-parcel' || type === 'change-tracking')
+    return Boolean(command.shipment);
+  return type === 'change-address';
 };

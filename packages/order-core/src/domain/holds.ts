@@ -113,7 +113,10 @@ export const releaseByAdmin = ({ approvals = false, ...origin }: Origin & Releas
 /** Ends the open holds for which `shouldEnd` is true. */
 export const endHolds = (origin: Origin, shouldEnd: (hold: Hold) => boolean, order: Order): readonly OrderEvent[] => {
   const open = openHoldsOf(order);
-  return open.filter(shouldEnd).map((hold, index) => released(origin, hold, order, index < open.length - 1));
+  return open.filter(shouldEnd).map((hold, index) => {
+    const stillOpen = open.length - (index + 1);
+    return released(origin, hold, order, stillOpen > 0);
+  });
 };
 
 export const held = ({ at: time, actor }: Origin, hold: Hold, order: Basics): OrderEvent => ({

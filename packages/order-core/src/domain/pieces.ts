@@ -2,7 +2,8 @@ import type { FulfilmentState, ItemProgress, LineQuantity, OrderItem } from '@or
 import { DomainError } from '@ordermill/kernel';
 import type { Lines, Order, Parcel } from './order.js';
 
-// Where the pieces of an order are. Everything here is derived from its parcels, cancellations and returns, so no flag can go stale.
+// Where the pieces of an order are. A line is one entry of `items`, and a line of three mugs has three pieces. Everything here is derived from
+// the order's parcels, cancellations and returns, so no flag can go stale.
 
 /** The part of an order that the counts need. */
 export type Counted = Pick<Order, 'status' | 'items' | 'parcels' | 'cancellations' | 'returns' | 'sentAt'>;
@@ -121,4 +122,7 @@ export const take = (wanted: Lines, order: Order, { kinds, countOf, purpose }: S
   throw new DomainError('unprocessable', 'quantity_exceeded', shown.map(({ message }) => message).join('; '), { errors: shown });
 };
 
-const piecesInWords = (count: number): string => ['no pieces', 'only 1 piece'][count] ?? `only ${count} pieces`;
+const piecesInWords = (count: number): string => {
+  if (count === 0) return 'no pieces';
+  return count === 1 ? 'only 1 piece' : `only ${count} pieces`;
+};

@@ -6,6 +6,14 @@ import { type Line, linesOf, tally } from './pieces.js';
 import { type GrossLine, netAmountsOf, sumOf } from './shares.js';
 
 // The money for pieces that are cancelled or returned.
+//
+//   charge    What the customer pays: the order's amount less its voucher.
+//   worth     The part of the charge that falls on these pieces. It is their refund, unless an admin names another amount.
+//   covered   The part of the worth that is not refunded, because a lost dispute or a full refund has returned that money already.
+//   kept      What is left of the charge afterwards.
+//
+// For example, a mug of 30.00 comes back from an order of 100.00. By default, the refund is 30.00 and 70.00 are kept. If an admin refunds only
+// 20.00, then 80.00 are kept. After a lost dispute, the same refund of 20.00 leaves 10.00 covered, and 70.00 are kept.
 
 export interface PricedLine extends Line {
   /** What the customer pays for the whole line. It depends only on the order as it was placed, and on its voucher. */
@@ -110,12 +118,7 @@ export const withRealRefunds = (
     if (part.refund === null) continue;
     const known = settled.filter((refund) => refund.reason === reason && refund.number === part.number);
     const paid = sumOf(known.map(({ minor }) => minor));
-    // A repayment pays only for later refunds, which may then have two parts: one from the provider, and one by hand.
-    const followsRepayment = payment?.repaidAt !== undefined && Date.parse(time) >= Date.parse(payment.repaidAt);
-    const usable = followsRepayment ? available : available - minorOf(payment?.repaid);
-    const mayGetSecondPart = followsRepayment && known.length === 1 && paid > 0;
-    const isOpen = known.length === 0 || mayGetSecondPart;
-    const expected = isOpen ? Math.max(0, Math.min(minorOf(part.refund) - paid, usable)) : 0;
+    const expected = expectedRestOf({ requested: minorOf(part.refund), time, known }, available, payment, currency);
     available -= expected;
     amounts.set(part, formatMoney({ minor: paid + expected, currency }));
   }
@@ -123,6 +126,31 @@ export const withRealRefunds = (
     cancellations: cancellations.map((part) => ({ ...part, refund: amounts.get(part) ?? part.refund })),
     returns: returns.map((part) => ({ ...part, refund: amounts.get(part) ?? null })),
   };
+};
+
+interface RequestedRefund {
+  /** In minor units. */
+  readonly requested: number;
+  readonly time: string;
+  /** What the payment service has said about it. */
+  readonly known: readonly ItemRefund[];
+}
+
+/** In minor units: how much of a requested refund is still to come, out of the money that is `available`. */
+const expectedRestOf = (
+  { requested, time, known }: RequestedRefund,
+  available: number,
+  payment: PaymentSummary | undefined,
+  currency: string,
+): number => {
+  const paid = sumOf(known.map(({ minor }) => minor));
+  // After a lost dispute, the customer may pay again. That money pays only for later refunds, which may then have two parts: one from the
+  // provider, and one by hand.
+  const followsRepayment = payment?.repaidAt !== undefined && Date.parse(time) >= Date.parse(payment.repaidAt);
+  const usable = followsRepayment ? available : available - parseMoney(payment?.repaid ?? 0, currency).minor;
+  const mayGetSecondPart = followsRepayment && known.length === 1 && paid > 0;
+  if (known.length > 0 && !mayGetSecondPart) return 0;
+  return Math.max(0, Math.min(requested - paid, usable));
 };
 
 /** Refuses a refund for an order that cost nothing. It would be reduced to zero, while the admin believes that the customer gets money. */

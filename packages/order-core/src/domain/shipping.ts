@@ -91,21 +91,23 @@ const completeShipment = (given: Shipment, stored: Shipment | undefined): Shipme
 };
 
 /**
- * The `shipment` of an order is that of its first parcel. A client that knows nothing of parcels reports a delivery with the number of
- * whichever parcel arrived last, and that must not overwrite the first parcel's number. The client may also still have a number that was corrected
- * since, and that number alone does not undo the correction. Without a number, the link identifies the parcel.
+ * The `shipment` of an order is that of its first parcel. A client that knows nothing of parcels may report tracking data that must not replace
+ * it: the number of a later parcel, or only the old number of the first parcel, which has been corrected since.
  */
 const isAboutOtherLabel = ({ carrier, trackingNumber, trackingUrl }: Shipment, order: Order): boolean => {
-  const parcels = parcelsOf(order);
-  const former = parcels.flatMap(({ number, formerTracking = [] }) =>
-    formerTracking.map(({ shipment }) => ({ number, shipment })),
-  );
-  const named = [...parcels, ...former].find(({ shipment }) => {
+  // Without a number, the link identifies the parcel.
+  const isNamed = ({ shipment }: Pick<Parcel, 'shipment'>): boolean => {
     if (trackingNumber !== null) return compactCode(shipment?.trackingNumber ?? '') === compactCode(trackingNumber);
     return trackingUrl !== null && shipment?.trackingUrl === trackingUrl;
-  });
-  if (!named) return false;
-  return named.number > 1 || (former.includes(named) && carrier === null && trackingUrl === null);
+  };
+  const parcels = parcelsOf(order);
+  const named = parcels.find(isNamed);
+  if (named) return named.number > 1;
+
+  const corrected = parcels.find(({ formerTracking = [] }) => formerTracking.some(isNamed));
+  if (!corrected) return false;
+  const hasOnlyNumber = carrier === null && trackingUrl === null;
+  return corrected.number > 1 || hasOnlyNumber;
 };
 
 const shipmentChanged = ({ at: time, actor }: Origin, shipment: Shipment, order: Order): OrderEvent => ({

@@ -10,8 +10,8 @@ interface Unapplied {
 }
 
 /**
- * The first 0.1.0 accepted Ordermill's own types from other producers. Services now refuse them, so each start reports those that had no effect:
- * a payment until the payment service has recorded it, other events for 30 days.
+ * The first release let other producers post events of Ordermill's own types, which the services now refuse. So each start reports the posted
+ * events that had no effect. It reports a payment until the payment service has recorded it, and any other event for 30 days.
  */
 export class UnappliedEvents implements Background {
   private running: Promise<void> | undefined;

@@ -78,7 +78,7 @@ const describeMetadata = ({ quantity, name, metadata }: OrderItem): string[] => 
   return entries.length === 0 ? [] : [`${quantity} × ${name} (${entries.join('; ')})`];
 };
 
-type Row = Readonly<Parameters<Column>>;
+type Row = readonly [order: Order, payment: PaymentSummary | undefined];
 
 /** With a time zone, the table also has the local day of each order. */
 export const orderTable = (
@@ -90,7 +90,9 @@ export const orderTable = (
   const all: typeof columns = { ...columns, ...(dayOf && { day: ({ createdAt }) => dayOf(createdAt) }), ...laterColumns };
   return {
     name: 'orders',
-    columns: Object.fromEntries(Object.entries(all).map(([heading, column]) => [heading, (row: Row) => column(...row)])),
+    columns: Object.fromEntries(
+      Object.entries(all).map(([heading, column]) => [heading, ([order, payment]: Row) => column(order, payment)]),
+    ),
     pages: withPayments(pages, summaries),
   };
 };
@@ -107,7 +109,8 @@ async function* withPayments(
 
 /** All orders that the query finds, a page at a time. The first page may be empty. */
 export async function* allPagesOf(orders: OrderQueries, query: OrderExportQuery): AsyncGenerator<readonly Order[]> {
-  for (let cursor: string | null | undefined; cursor !== null;) {
+  let cursor: string | null | undefined;
+  while (cursor !== null) {
     const page: Page<Order> = await orders.list(query.userId, { ...query, limit: 250, cursor });
     // A replaced OrderQueries that does not advance would make an export that never ends.
     if (page.nextCursor !== null && (typeof page.nextCursor !== 'string' || page.nextCursor === cursor))

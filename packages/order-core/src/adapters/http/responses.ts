@@ -16,10 +16,10 @@ export const orderResponses = (payments: PaymentSummaries, notes: Notes) => {
     /** With an Idempotency-Key, the `newNote` of this request is stored only after the answer has been made. */
     answer: async (ctx: Context, order: Order, newNote?: string | null): Promise<OrderResponse> => {
       const [summaries, noted] = await Promise.all([payments.of([order]), notedAmong(ctx, [order])]);
-      return withETag(ctx, order, summaries.get(order.id), noted ? Boolean(newNote) || noted.has(order.id) : null);
+      return respondWith(ctx, order, summaries.get(order.id), noted ? Boolean(newNote) || noted.has(order.id) : null);
     },
     /** A new order has no payment and no note, so nothing is read. */
-    answerNew: (ctx: Context, order: Order): OrderResponse => withETag(ctx, order, undefined, seesNotes(ctx) ? false : null),
+    answerNew: (ctx: Context, order: Order): OrderResponse => respondWith(ctx, order, undefined, seesNotes(ctx) ? false : null),
     answerList: async (ctx: Context, orders: readonly Order[]): Promise<OrderResponse[]> => {
       const [summaries, noted] = await Promise.all([payments.of(orders), notedAmong(ctx, orders)]);
       return orders.map((order) => toResponse(order, summaries.get(order.id), noted?.has(order.id)));
@@ -31,10 +31,12 @@ export const orderResponses = (payments: PaymentSummaries, notes: Notes) => {
 const seesNotes = (ctx: Context): boolean =>
   isAdmin(ctx) || (hasRole(ctx, 'warehouse') && !ctx.state.principal.userId.startsWith(userIdPrefixes.key));
 
-/** An erasure changes an order but not its version. With the same tag, clients would keep their copy of the personal data. */
-const withETag = (ctx: Context, order: Order, payment: PaymentSummary | undefined, hasNote: boolean | null): OrderResponse => {
-  // A refund or a note does not change the version either. The tag stays valid for If-Match, but the client's copy may be outdated.
+/** Sets the headers for caching, and returns the body. */
+const respondWith = (ctx: Context, order: Order, payment: PaymentSummary | undefined, hasNote: boolean | null): OrderResponse => {
+  // The ETag is the order's version, so that it can be used in If-Match. A refund or a note does not change that version, so a client's copy
+  // may be outdated although its tag matches. Without If-None-Match, the answer is never 304.
   if (hasNote === true || payment?.hasOwnChanges) delete ctx.req.headers['if-none-match'];
+  // An erasure does not change the version either. With the same tag, clients would keep their copy of the personal data.
   ctx.set('ETag', isPseudonym(order.userId) ? `"${order.version}-${order.userId}"` : `"${order.version}"`);
   return toResponse(order, payment, hasNote);
 };

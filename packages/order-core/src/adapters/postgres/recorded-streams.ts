@@ -1,6 +1,6 @@
 /**
- * The streams with the events of other services about an order. The third 0.1.0 fails on a type in `timeline` that it does not know, so newer
- * types go to `recorded`.
+ * The streams with the events of other services about an order. There are two, because an early release cannot read a `timeline` stream that has
+ * a type which it does not know. Newer types therefore go to `recorded`.
  */
 export const recordedCategories = ['timeline', 'recorded'] as const;
 

@@ -52,12 +52,19 @@ export class ChangeFeed {
     try {
       while (!this.isOver) {
         await this.catchUp();
-        if (this.live) await Promise.race([disconnected, new Promise<void>((resolve) => (this.resume = resolve))]);
+        if (this.live) await Promise.race([disconnected, this.waitUntilBehind()]);
         await Promise.race([disconnected, this.listener.writable()]);
       }
     } finally {
       stop();
     }
+  }
+
+  /** Resolves when the feed stops being live, because the listener's buffer is full. */
+  private waitUntilBehind(): Promise<void> {
+    return new Promise((resolve) => {
+      this.resume = resolve;
+    });
   }
 
   /** Sends the changes in the log, then goes live. Returns early when the listener's buffer is full. */

@@ -74,25 +74,34 @@ const changesFromStreams = changesIn(`
 
 const limits = { unread: 2_000, orders: 1_000 };
 
+/** What decides between the two statements. */
+interface Plan {
+  readonly snapshot: string;
+  readonly isFarBehind: boolean;
+  readonly hasManyOrders: boolean;
+}
+
 /** The next changes of one user's orders after a cursor in the log. Rejects with the errors of translateError. */
 export const readChangesOf = async (
   database: Queried,
   userId: string,
   { after, limit }: { readonly after: LogCursor; readonly limit: number },
 ): Promise<ChangePage> => {
-  const [log] = await database.query<{ readonly snapshot: string; readonly isFar: boolean; readonly hasMany: boolean }>({
+  const [plan] = await database.query<Plan>({
     name: 'plan-changes',
     text: `select pg_current_snapshot()::text as snapshot,
              exists (select from eventing.event_log where transaction_id >= pg_snapshot_xmin($1::pg_snapshot)
-                     order by event_log.transaction_id, event_log.position offset ${limits.unread}) as "isFar",
-             exists (select from orders where user_id = $2 offset ${limits.orders}) as "hasMany"`,
+                     order by event_log.transaction_id, event_log.position offset ${limits.unread}) as "isFarBehind",
+             exists (select from orders where user_id = $2 offset ${limits.orders}) as "hasManyOrders"`,
     values: [after.last, userId],
   });
-  const next = log && after.last === after.next ? log.snapshot : after.next;
+  // A reader finishes the changes up to one snapshot before it moves on to the current one.
+  const hasFinishedSnapshot = after.last === after.next;
+  const next = plan && hasFinishedSnapshot ? plan.snapshot : after.next;
+  const isFirstPage = after.position === '0' && after.last !== beginning.last;
   // An unnamed statement: PostgreSQL plans it each time, with current statistics.
   const rows = await database.query<Row>({
-    text:
-      log?.isFar && !log.hasMany ? changesFromStreams : changesFromLog(after.position === '0' && after.last !== beginning.last),
+    text: plan?.isFarBehind && !plan.hasManyOrders ? changesFromStreams : changesFromLog(isFirstPage),
     values: [after.last, next, after.position, userId, limit],
   });
   const last = rows.at(-1);

@@ -3,8 +3,10 @@ import { invalidField } from '@ordermill/kernel';
 import type { StreamStart } from '../../../application/ports/order-changes.js';
 import { recordedStreams } from '../recorded-streams.js';
 
-// The id of an event is `CURSOR@ORIGIN`, because a cursor is valid only on the PostgreSQL server that made it. An id without an origin
-// belongs to the first server.
+// A client that reconnects to the live updates sends the id of the last event that it got, and this file finds where its stream continues.
+//
+// The id is `CURSOR@ORIGIN`. The origin is the start time of the PostgreSQL server, because a cursor consists of that server's snapshots, which
+// may mean nothing after a restore or failover. An id without an origin belongs to the first server that the database ran on.
 
 interface Resumption extends Pick<StreamStart, 'received' | 'idOf'> {
   /** Undefined: at the end of the log. */
@@ -20,17 +22,28 @@ export const resume = async (
 ): Promise<Resumption> => {
   const last = lastEventId ? parseId(lastEventId) : undefined;
   // Asks the server, because this replica can be behind another one, which has sent the event.
-  const [server] = await database.query<{ isFirst: boolean; isSame: boolean; isReached: boolean; from: string }>({
+  const [server] = await database.query<Server>({
     name: 'resume-changes',
-    text: `select origin = $1 as "isFirst", coalesce($2, origin) = pg_postmaster_start_time() as "isSame", coalesce($2, origin)::text as "from",
-             pg_snapshot_xmax($3::pg_snapshot) <= pg_snapshot_xmax(pg_current_snapshot()) as "isReached"
+    text: `select origin = $1 as "isFirstServer", coalesce($2, origin)::text as "cursorOrigin",
+             coalesce($2, origin) = pg_postmaster_start_time() as "hasMadeCursor",
+             pg_snapshot_xmax($3::pg_snapshot) <= pg_snapshot_xmax(pg_current_snapshot()) as "hasReachedCursor"
            from ${firstServer}`,
     values: [origin, last?.origin ?? null, (last?.cursor ?? beginning).next],
   });
-  const idOf = (cursor: LogCursor): string => formatCursor(cursor) + originSuffixOf(origin, server?.isFirst);
-  if (last && server && !server.isSame) return { ...(await translateCursor(database, userId, last, server.from)), idOf };
-  return { after: server?.isReached ? last?.cursor : undefined, received: new Set(), idOf };
+  const idOf = (cursor: LogCursor): string => formatCursor(cursor) + originSuffixOf(origin, server?.isFirstServer);
+  if (last && server && !server.hasMadeCursor)
+    return { ...(await translateCursor(database, userId, last, server.cursorOrigin)), idOf };
+  return { after: server?.hasReachedCursor ? last?.cursor : undefined, received: new Set(), idOf };
 };
+
+/** How the current server relates to the client's cursor. */
+interface Server {
+  readonly isFirstServer: boolean;
+  readonly cursorOrigin: string;
+  readonly hasMadeCursor: boolean;
+  /** False for a cursor from the future. The stream then begins at the end of the log. */
+  readonly hasReachedCursor: boolean;
+}
 
 /** SQL for one row with the `origin` of the first server: the one that migrated the schema to version 3, which added origins. */
 const firstServer = '(select origin from eventing.schema_versions where version = 3) first_server';

@@ -134,7 +134,7 @@ class CandidateQuery {
    */
   private readOrdersWithId({ column, value }: SearchedId): string {
     const wanted = this.parameter(value);
-    const isInIndex = `(select ${column} from orders where ${column} >= ${wanted} order by 1 limit 1) = ${wanted}`;
+    const isInIndex = `(select ${column} from orders where ${column} >= ${wanted} order by ${column} limit 1) = ${wanted}`;
     return this.readOrders([...this.orderFilters, `${column} = ${wanted}`, isInIndex]);
   }
 

@@ -167,6 +167,8 @@ const readOrders = `
       parcels, cancellations, case when parcels is null then '[]' else items end as items
     from orders where id = wanted.id offset 0) stored`;
 
+// `$1` is the turn that was read, `$2` the positions of the handled changes, `$3` the orders with their keys, and `$4` the id at which a rewrite
+// continues. If another replica has taken the turn, `taken` is empty, and the statement changes nothing.
 const writeKeys = `
   with taken as (
       update order_keys_turn set turn = turn + 1, complete_turn = turn + 1, complete_turn_v2 = turn + 1, rewrite_from_v2 = $4

@@ -9,7 +9,10 @@ export interface Searchable extends Pick<
   readonly voucherCode?: string | null;
 }
 
-/** The keys by which a search finds an order. The first character of a key says what it is. */
+/**
+ * The keys by which a search finds an order. The first character of a key says what it is: `=ADA@EXAMPLE.ORG` is a whole text, `#PX123` a code,
+ * `t221123456` a phone number, `wADA` one word of a name, and `nADA LOVELACE` several words.
+ */
 export const searchKeysOf = (order: Searchable, paymentReference: string | null | undefined): readonly string[] => {
   const { reference, customer, shippingAddress, billingAddress, shipment, parcels, voucherCode, skus = [] } = order;
   const addresses = [shippingAddress, billingAddress].flatMap((address) => address ?? []);
