@@ -33,9 +33,10 @@ export class PostgresBackOffice implements BackOffice {
                (select coalesce(jsonb_agg(jsonb_build_object('refundId', refund_id, 'note', note, 'notedBy', noted_by)), '[]')
                 from refund_notes where refund_notes.order_id = payments.order_id) as notes,
                (select coalesce(jsonb_object_agg(id, actor) filter (where actor <> 'payment'), '{}') from (
-                  select distinct on (1) data ->> 'refundId' as id, metadata ->> 'actor' as actor from eventing.event_log
+                  select distinct on (data ->> 'refundId') data ->> 'refundId' as id, metadata ->> 'actor' as actor
+                  from eventing.event_log
                   where stream = 'payment-' || payments.order_id and type in ('payment.refund-requested', 'payment.refunded')
-                  order by 1, version) first_events) as "requestedBy"
+                  order by data ->> 'refundId', version) first_events) as "requestedBy"
              from unnest($1::uuid[]) as payments (order_id)`,
       values: [orderIds],
     });

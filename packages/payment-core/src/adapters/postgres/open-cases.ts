@@ -29,11 +29,11 @@ export const sortByUrgency = (cases: readonly PaymentCase[]): readonly PaymentCa
  * A new loss that has left no other case is a case by itself. A loss that the customer has repaid is none.
  */
 const casesOfDispute = `
-  select item ->> 'amount', item ->> 'reason' where item ->> 'status' = 'open'
+  select item ->> 'amount' as amount, item ->> 'reason' as reason where item ->> 'status' = 'open'
   union all
-  select item ->> 'owed', '${endedDisputeCases.wonAfterLoss}' where item ->> 'status' <> 'open' and item ? 'owed'
+  select item ->> 'owed' as amount, '${endedDisputeCases.wonAfterLoss}' as reason where item ->> 'status' <> 'open' and item ? 'owed'
   union all
-  select lost.amount::text, lost.reason
+  select lost.amount::text as amount, lost.reason
   from (
     select coalesce((item ->> 'returned')::numeric, 0) as returned,
       coalesce((item ->> 'refundedBefore')::numeric, 0) as refunded_before,
@@ -46,20 +46,21 @@ const casesOfDispute = `
   ) twice, lateral (
     select not item @> '{"caseClosedAs":"lost"}' and greatest(beyond_payment, overlap) > 0 as is_paid_twice
   ) verdict, lateral (
-    select greatest(beyond_payment, overlap), '${endedDisputeCases.paidTwice}' where is_paid_twice
+    select greatest(beyond_payment, overlap) as amount, '${endedDisputeCases.paidTwice}' as reason where is_paid_twice
     union all
-    select (item ->> 'amount')::numeric - returned, '${endedDisputeCases.lost}'
+    select (item ->> 'amount')::numeric - returned as amount, '${endedDisputeCases.lost}' as reason
     where item ? 'isNewLoss' and not is_paid_twice and not item ? 'owed'
-  ) as lost (amount, reason)
+  ) as lost
   where item ->> 'status' = 'lost' and not item ? 'isRepaid' and lost.amount > 0`;
 
-/** SQL: the cases in the columns `refunds` and `disputes`. */
+/** SQL: the cases in the columns `refunds` and `disputes`. `item` is the stored refund or dispute, and `open_dispute` repeats it if it is an open dispute. */
 const casesOfRefundsAndDisputes = `
-  select 'refund', item, null::jsonb, item ->> 'amount', coalesce(item ->> 'failureReason', item ->> 'pendingReason')
+  select 'refund' as kind, item, null::jsonb as open_dispute, item ->> 'amount' as amount,
+    coalesce(item ->> 'failureReason', item ->> 'pendingReason') as reason
   from jsonb_array_elements(refunds) item where item ->> 'status' = 'failed' or item ? 'pendingReason'
   union all
-  select 'dispute', item, case when item ->> 'status' = 'open' then item end, amount, why
-  from jsonb_array_elements(disputes) item, lateral (${casesOfDispute}) as own (amount, why)`;
+  select 'dispute' as kind, item, case when item ->> 'status' = 'open' then item end as open_dispute, own.amount, own.reason
+  from jsonb_array_elements(disputes) item, lateral (${casesOfDispute}) as own`;
 
 // SQL conditions on a payment, each of which has a partial index. A cancellation voids the payment, and so ends the case `sent_unpaid`.
 const isUnbalanced = 'imbalance is not null';
@@ -103,10 +104,10 @@ export const readRefundAndDisputeCases = (database: Pick<OperatedDatabase, 'quer
   database.query<PaymentCase>({
     // The three conditions on `payments` are those of partial indexes.
     text: `select kind, item ->> 'id' as id, order_id::text as "orderId", found.amount,
-             coalesce(item #>> '{surplus,currency}', currency) as currency, why as reason,
-             case when not open @> '{"answered":true}' then open ->> 'dueBy' end as "dueBy",
-             coalesce(open @> '{"answered":true}', false) as answered, item ->> 'status' = 'pending' as pending,
-             coalesce(open @> '{"refundable":true}', false) as refundable, item ->> 'createdAt' as "createdAt"
+             coalesce(item #>> '{surplus,currency}', currency) as currency, found.reason,
+             case when not open_dispute @> '{"answered":true}' then open_dispute ->> 'dueBy' end as "dueBy",
+             coalesce(open_dispute @> '{"answered":true}', false) as answered, item ->> 'status' = 'pending' as pending,
+             coalesce(open_dispute @> '{"refundable":true}', false) as refundable, item ->> 'createdAt' as "createdAt"
            from (
              select order_id, currency, refunds, disputes from payments
              where refunds @> '[{"status":"failed"}]' or disputes @> '[{"status":"open"}]'
@@ -114,6 +115,6 @@ export const readRefundAndDisputeCases = (database: Pick<OperatedDatabase, 'quer
              select order_id, currency, refunds, disputes from payments where refunds @> '[{"status":"pending"}]'
              union
              select order_id, currency, refunds, disputes from payments where disputes <> '[]'
-           ) payments, lateral (${casesOfRefundsAndDisputes}) as found (kind, item, open, amount, why)
+           ) payments, lateral (${casesOfRefundsAndDisputes}) as found
            order by order_id`,
   });

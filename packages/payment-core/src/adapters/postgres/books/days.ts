@@ -1,5 +1,6 @@
 const dayMs = 86_400_000;
 const quarterHourMs = 900_000;
+const quarterHoursPerDay = 96;
 
 /** The calendar day that comes `count` days after another, both as `2026-11-21`. */
 export const dayAfter = (day: string, count: number): string =>
@@ -19,8 +20,10 @@ export const startOfDayIn = (timeZone: string): ((day: string, count: number) =>
   return (day, count) => {
     const utcStart = Date.parse(day) + count * dayMs;
     const daysBefore = new Set([1, 2].map((days) => weekdayInUtc.format(utcStart - days * dayMs)));
-    // Offsets are whole quarter hours, of less than a day.
-    let [before, after] = [-96, 96];
+    // A binary search for the first quarter hour at which the weekday here is no longer one of the days before. Time zones differ from UTC by
+    // whole quarter hours, and by less than a day.
+    let before = -quarterHoursPerDay;
+    let after = quarterHoursPerDay;
     while (after - before > 1) {
       const middle = Math.floor((before + after) / 2);
       if (daysBefore.has(weekdayHere.format(utcStart + middle * quarterHourMs))) before = middle;

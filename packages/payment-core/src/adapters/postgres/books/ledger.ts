@@ -20,8 +20,8 @@ interface EventRow extends Omit<Required<LedgerEntry>, 'time' | 'day' | 'amount'
 }
 
 /**
- * Reads the next `$5` events that may move money, so the work does not depend on the size of the log or of the period. The inner `limit` makes
- * PostgreSQL walk the index in its order.
+ * Reads the next `$5` events that may move money, in the period from `$1` to `$2` and after the cursor `$3`, `$4`. So the work does not depend on
+ * the size of the log or of the period. The inner `limit` makes PostgreSQL walk the index in its order.
  */
 export const ledgerEventsSql = `
   select event.id, time, subject as "orderId", kind, nullif(amount, 0)::text as amount, currency, ${chargeOfMovement} as "gatewayId",
@@ -44,15 +44,8 @@ export const readLedger = async (
 ): Promise<Page<LedgerEntry>> => {
   const startOf = startOfDayIn(timeZone);
   const period = [startOf(from, 0), startOf(to, 1)];
-  const batch = Math.max(limit + 1, 100);
-  const moved: EventRow[] = [];
-  for (let after = cursor === undefined ? start : readCursor(cursor); moved.length <= limit;) {
-    const rows = await database.query<EventRow>({ text: ledgerEventsSql, values: [...period, ...after, batch] });
-    moved.push(...rows.filter(({ amount }) => amount !== null));
-    const last = rows.at(batch - 1);
-    if (!last) break;
-    after = last.cursor;
-  }
+  const after = cursor === undefined ? start : readCursor(cursor);
+  const moved = await readMovements(database, period, after, limit);
   const dayOf = dayIn(timeZone);
   const data = moved.slice(0, limit).map((row): LedgerEntry => {
     const { id, orderId, kind, currency, gatewayId, reference, orderReference } = row;
@@ -63,6 +56,27 @@ export const readLedger = async (
   });
   const last = moved.length > limit ? moved[limit - 1] : undefined;
   return { data, nextCursor: last ? Buffer.from(last.cursor.join('_')).toString('base64url') : null };
+};
+
+/** Reads more than `limit` movements if the period has them, so that the caller knows whether another page follows. */
+const readMovements = async (
+  database: Queries,
+  period: readonly number[],
+  cursor: Cursor,
+  limit: number,
+): Promise<readonly EventRow[]> => {
+  const batchSize = Math.max(limit + 1, 100);
+  const moved: EventRow[] = [];
+  let after = cursor;
+  // Some events turn out to move no money, so one batch may not be enough.
+  while (moved.length <= limit) {
+    const rows = await database.query<EventRow>({ text: ledgerEventsSql, values: [...period, ...after, batchSize] });
+    moved.push(...rows.filter(({ amount }) => amount !== null));
+    const lastOfFullBatch = rows.at(batchSize - 1);
+    if (!lastOfFullBatch) break;
+    after = lastOfFullBatch.cursor;
+  }
+  return moved;
 };
 
 const start: Cursor = ['0', '0'];

@@ -34,19 +34,28 @@ const paysOrder = (event: string): string =>
 
 const isWithdrawal = `event.type in ('payment.confirmation-withdrawn', 'payment.surplus-withdrawn')`;
 
-/** SQL to follow `from eventing.event_log event,`: the `kind`, `amount` and `currency` of the event's movement. The amount may be zero. */
+/**
+ * SQL to follow `from eventing.event_log event,`: the `kind`, `amount` and `currency` of the event's movement. The amount may be zero.
+ *
+ * The three parts are for money that arrives, for money that an admin withdraws, and for refunds and disputes. A refund or dispute moves
+ * the difference from its previous event. If a chargeback takes 100.00 and the bank then returns 40.00, the amounts are -100.00 and 40.00.
+ */
 export const movement = `lateral (
-  select 'payment', (event.data ->> 'amount')::numeric - coalesce((event.data ->> 'waived')::numeric, 0) - coalesce(${takenOffInvoice(earlierEvents)}, 0),
-    event.data ->> 'currency'
+  select 'payment' as kind,
+    (event.data ->> 'amount')::numeric - coalesce((event.data ->> 'waived')::numeric, 0) - coalesce(${takenOffInvoice(earlierEvents)}, 0) as amount,
+    event.data ->> 'currency' as currency
   where ${paysOrder('event')} or event.type = 'payment.surplus-received'
+
   union all
-  select 'payment_reversal', -(event.data ->> 'amount')::numeric, event.data ->> 'currency' where ${isWithdrawal}
+  select 'payment_reversal' as kind, -(event.data ->> 'amount')::numeric as amount, event.data ->> 'currency' as currency
+  where ${isWithdrawal}
+
   union all
-  select case when event.data ? 'disputeId' then 'chargeback' else 'refund' end || case when change > 0 then '_reversal' else '' end,
-    change, coalesce(event.data ->> 'currency', currency)
+  select case when event.data ? 'disputeId' then 'chargeback' else 'refund' end || case when change > 0 then '_reversal' else '' end as kind,
+    change as amount, coalesce(event.data ->> 'currency', currency) as currency
   from (
     select coalesce(before.out, 0) - ${outAfter('event')} as change, before.currency
-    from (select) always left join (
+    from (select) one_row left join (
       select ${outAfter('earlier')} as out, data ->> 'currency' as currency from ${earlierEvents}
       where ${itemOf('earlier')} = ${itemOf('event')} and ${outAfter('earlier')} is not null order by version desc limit 1
     ) before on true
@@ -54,7 +63,7 @@ export const movement = `lateral (
       and exists (select from ${earlierEvents} where ${paysOrder('earlier')} or type = 'payment.surplus-received')
     offset 0
   ) changed
-) as movement (kind, amount, currency)`;
+) as movement`;
 
 /**
  * SQL: the gateway's id of the charge on which the event moved money. Null if the money came or went in another way. If a dispute over a
