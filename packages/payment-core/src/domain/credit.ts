@@ -87,9 +87,13 @@ const debtsByOrder = (events: readonly CreditEvent[]): ReadonlyMap<string, Debt>
     debts.set(orderId, { owed: parseMoney(amount, currency), refundIds });
   for (const { type, data } of events) {
     const money = parseMoney(data.amount, data.currency);
-    const { owed, refundIds } = debts.get(data.orderId) ?? { owed: money, refundIds: [] };
-    if (type === 'credit.used') debts.set(data.orderId, { owed: money, refundIds: [] });
-    else debts.set(data.orderId, { owed: subtractMoney(owed, money), refundIds: [...refundIds, data.refundId ?? []].flat() });
+    if (type === 'credit.used') {
+      debts.set(data.orderId, { owed: money, refundIds: [] });
+      continue;
+    }
+    const before = debts.get(data.orderId) ?? { owed: money, refundIds: [] };
+    const refundIds = data.refundId === undefined ? before.refundIds : [...before.refundIds, data.refundId];
+    debts.set(data.orderId, { owed: subtractMoney(before.owed, money), refundIds });
   }
   return debts;
 };

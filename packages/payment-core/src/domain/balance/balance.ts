@@ -4,6 +4,9 @@
 //   claim    The order's request to refund a cancellation or a return.
 //   intent   One decision to refund an amount, which follows a claim, or comes from an admin or the provider's dashboard.
 //   owed     Only the amount of a case `won_after_loss`, as in `disputes/late-wins.ts`.
+//
+// For example, a mug of 30.00 comes back. Its claim leads to an intent of 30.00, so 30.00 are due, and the payment balances while that
+// refund is under way and after it is paid. If the provider pays the refund twice, 60.00 have gone back, and the shop holds 30.00 too little.
 import { type Money, parseMoney } from '@ordermill/kernel';
 import { totalOwedOf } from '../disputes/stored-disputes.js';
 import { inMinorUnits, lostAmountOf, receivedOf, type StoredPayment, sumOf } from '../payment.js';

@@ -1,5 +1,6 @@
-// The decisions to refund the order's money. They are kept apart from the refunds, which follow whatever the provider does: a refund
-// that is paid twice, or with another amount, leaves its intent as it was. Numbers are in minor units.
+// An intent is one decision to refund some of the order's money. Intents are kept apart from the refunds, which follow whatever the
+// provider does. If an admin refunds 30.00 and the provider pays that twice, the payment has two refunds but still one intent of 30.00,
+// and so `balance.ts` finds the difference. Numbers are in minor units.
 import { hasFurtherLoss, owedOf, totalOwedOf } from '../disputes/stored-disputes.js';
 import type { PaymentEvent, PaymentEventOf } from '../events.js';
 import { isDiscard } from '../legacy/unmarked-discards.js';

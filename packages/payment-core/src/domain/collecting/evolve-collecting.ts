@@ -113,13 +113,13 @@ export const addDecidedAttempt = (
 ): readonly PaymentAttempt[] => [
   ...attempts,
   {
-    id: 'attemptId' in data ? data.attemptId : null,
+    id: type === 'payment.confirmed' ? (data.attemptId ?? null) : null,
     number: attempts.length + 1,
     status: type === 'payment.confirmed' ? 'succeeded' : 'declined',
     reason: data.decision.reason,
     card: null,
     createdAt: time,
-    ...('repayment' in data && data.repayment && { repaid: data.amount }),
+    ...(type === 'payment.confirmed' && data.repayment && { repaid: data.amount }),
   },
 ];
 

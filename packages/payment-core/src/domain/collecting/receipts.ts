@@ -1,4 +1,4 @@
-import { isPseudonym } from '@ordermill/contracts';
+import { isPseudonym, type PaymentAttempt } from '@ordermill/contracts';
 import { formatMoney, invalidField, parseMoney } from '@ordermill/kernel';
 import { repayableOf } from '../disputes/repayment.js';
 import type { EventMetadata, PaymentEvent, PaymentEventOf } from '../events.js';
@@ -39,7 +39,7 @@ export const receiveMoney = (
   }
   if (!again) expectNotWithdrawn(payment, reference);
   expectNoSurplus(payment, reference);
-  const decision = { policy: 'elsewhere', reason: `received elsewhere: ${receipt}`, seed: null };
+  const decision = { policy: 'elsewhere', reason: `${receiptPrefix}${receipt}`, seed: null };
   const received = { userId, amount, currency, decision, attemptId: null, reference: receipt };
 
   const repayable = repayableOf(payment);
@@ -66,6 +66,13 @@ export const receiveMoney = (
   // A payment has at most one receipt, so the id of the order can name its refund.
   return [confirmed, ...refundRest({ ...payment, receipt }, { refundId: orderId, reason: 'order_cancelled' }, metadata)];
 };
+
+/** Stored attempts have their receipt only behind this text in `reason`, so it must never change. */
+const receiptPrefix = 'received elsewhere: ';
+
+/** The reference that `receiveMoney` recorded with an attempt, or null for any other attempt. */
+export const receiptOfAttempt = ({ reason }: PaymentAttempt): string | null =>
+  reason?.startsWith(receiptPrefix) ? reason.slice(receiptPrefix.length) : null;
 
 const differsFrom = (payment: StoredPayment, arrived: Receipt['amount'], expected: string): boolean =>
   arrived !== undefined && parseMoney(arrived, payment.currency).minor !== inMinorUnits(payment, expected);

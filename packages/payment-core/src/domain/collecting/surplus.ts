@@ -82,8 +82,10 @@ export const receiptOf = (payment: StoredPayment): Capture | undefined => {
   return receipt === null ? undefined : { reference: receipt, amount: receiptAmount, currency };
 };
 
-const allMoneyOf = (payment: StoredPayment): readonly Capture[] =>
-  [receiptOf(payment) ?? [], capturesOf(payment), manualSurplusesOf(payment)].flat();
+const allMoneyOf = (payment: StoredPayment): readonly Capture[] => {
+  const receipt = receiptOf(payment);
+  return [...(receipt ? [receipt] : []), ...capturesOf(payment), ...manualSurplusesOf(payment)];
+};
 
 const manualSurplusesOf = (payment: StoredPayment): readonly Capture[] =>
   refundsOf(payment)

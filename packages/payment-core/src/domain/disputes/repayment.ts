@@ -1,6 +1,19 @@
-// A customer pays again after a lost dispute, as when a debit has come back, and an admin records that money. The loss stays among
-// the refunds, and the repayment adds to what was received. It counts as covered (see `late-wins.ts`), so a late win makes it owed.
-// Numbers are in minor units.
+// After a lost dispute, such as a direct debit that has come back, a customer may pay again, and an admin records that money as a
+// repayment. The loss stays among the refunds, and the repayment adds to what was received. Numbers are in minor units.
+//
+//   loss        What the bank took in the lost dispute, and gave to the customer.
+//   covered     The part of the loss that the customer may keep: refunds that they were due anyway, and what they have paid again.
+//   repayable   The rest of the loss, which the customer still has to pay.
+//
+// For example, a customer has paid 100.00 for a mug of 30.00 and a teapot of 70.00:
+//
+//   what happens                      function            loss   covered   repayable
+//   A dispute over 100.00 is lost                       100.00                100.00
+//   The mug comes back                coverByLoss       100.00     30.00       70.00
+//   The customer transfers 70.00      addRepayment      100.00    100.00
+//   An admin withdraws the transfer   removeRepayment   100.00     30.00       70.00
+//
+// If the dispute is won on appeal, the shop owes the customer whatever was covered; see `late-wins.ts`.
 import { formatMoney } from '@ordermill/kernel';
 import { balanceOf, orderAccountOf } from '../balance/balance.js';
 import { addDecidedAttempt, withdrawLastAttempt } from '../collecting/evolve-collecting.js';
@@ -11,8 +24,8 @@ import { mayHaveNoGoods, reduceOwed } from './late-wins.js';
 import { coveredOf, owedPartOf, withCovered } from './stored-disputes.js';
 
 /**
- * The amount that an admin can record, if any: what was lost, less the refunds that the loss has covered. An order that a full refund
- * has cancelled is not excluded: after a chargeback, its customer has the money twice and owes it.
+ * The amount that an admin can record as a repayment, if any. A payment has at most one, and a customer whose order was cancelled has no
+ * goods to pay for. An order that a full refund has cancelled is the exception: after a chargeback, its customer has the money twice and owes it.
  */
 export const repayableOf = (payment: StoredPayment): string | undefined => {
   if (payment.repayment || mayHaveNoGoods(payment)) return undefined;
@@ -31,16 +44,24 @@ export const addRepayment = (payment: StoredPayment, event: PaymentEventOf<'paym
     attempts: addDecidedAttempt(payment, event),
     disputes: (payment.disputes ?? []).map((dispute) => (lost.includes(dispute) ? { ...dispute, isRepaid: true } : dispute)),
   };
-  return updateStatus({ ...repaid, owesAll: wasReversed && leftOf(repaid).minor === 0, staysRefunded: false });
+  // If the loss had taken all the money, the payment counted as reversed. That ends once the shop holds some of the money again.
+  const staysReversed = wasReversed && leftOf(repaid).minor === 0;
+  return updateStatus({ ...repaid, owesAll: staysReversed, staysRefunded: false });
 };
 
+/**
+ * How much of the refunds that were decided on (the intents of `balance/intents.ts`) the loss has paid. The balance needs it, or it would
+ * count that money twice. In the example, the mug and the loss make 130.00 due of a payment of 100.00, so the result is 30.00.
+ */
 const intentsInLossOf = (payment: StoredPayment): number => {
   const account = orderAccountOf(payment);
-  const beyondPayment = Math.max(0, account.due - account.received);
+  const dueBeyondPayment = Math.max(0, account.due - account.received);
   // A second loss can also cover an amount that the balance still shows as due. The customer repays that much less.
-  return Math.max(beyondPayment, Math.min(coveredOf(payment), beyondPayment + balanceOf(account)));
+  const includingStillDue = Math.min(coveredOf(payment), dueBeyondPayment + balanceOf(account));
+  return Math.max(dueBeyondPayment, includingStillDue);
 };
 
+/** An admin withdraws a repayment that was recorded by mistake, so the loss counts as it did before. */
 export const removeRepayment = (
   { repayment, ...payment }: StoredPayment,
   event: PaymentEventOf<'payment.confirmation-withdrawn'>,
@@ -53,5 +74,7 @@ export const removeRepayment = (
     reason: payment.attempts.find(({ status }) => status === 'succeeded')?.reason ?? null,
     disputes: (payment.disputes ?? []).map(({ isRepaid: _isRepaid, ...dispute }) => dispute),
   };
-  return updateStatus(reduceOwed(unpaid, owedPartOf(payment, amount)), 'dispute_lost');
+  // If the dispute has been won since, the shop owed the repayment back. It does not owe money that never came.
+  const noLongerOwed = owedPartOf(payment, amount);
+  return updateStatus(reduceOwed(unpaid, noLongerOwed), 'dispute_lost');
 };

@@ -48,7 +48,8 @@ export const refusalsBefore = ({ request }: ReportedRefund, refundId: string): n
 
 /**
  * The refunds and disputes of an order's charges may have equal ids. The id that comes second gets a prefix: the name of its provider, or
- * the reference of its charge if both charges are at one provider.
+ * the reference of its charge if both charges are at one provider. For example, if two providers both report a refund `1`, the later one
+ * becomes `paypal:1`. An id that has been given a prefix keeps it in later reports.
  */
 export const withUniqueIds = (payment: StoredPayment, capture: StoredCapture, report: GatewayReport): GatewayReport => {
   const known = knownIdsOf(payment, capture);
