@@ -22,7 +22,7 @@ export class CheckPage {
   ) {}
 
   /** Opens the order's current page if that was not done, and closes it if the order no longer waits for money. */
-  async current(payment: StoredPayment, checkout: Checkout): Promise<PageChange> {
+  async syncCurrent(payment: StoredPayment, checkout: Checkout): Promise<PageChange> {
     const { page } = checkout;
     if (this.isProviderGone(checkout)) return assumeWithoutAnswer(page);
     const state = page ? await this.readCurrent(page, checkout) : await this.open(payment, checkout);
@@ -31,12 +31,12 @@ export class CheckPage {
   }
 
   /** Only reads a page that a webhook has named. */
-  async named(pageId: string, at: AtProvider): Promise<PageState> {
+  async readNamed(pageId: string, at: AtProvider): Promise<PageState> {
     return this.pagesOf(at).read(pageId);
   }
 
   /** Ends a page because the customer has chosen another provider, unless they have paid on it. */
-  async beforeLeaving(payment: StoredPayment, checkout: Checkout): Promise<PageChange> {
+  async closeBeforeLeaving(payment: StoredPayment, checkout: Checkout): Promise<PageChange> {
     const { page } = checkout;
     try {
       // An unanswered `open` may have started a debit, and repeating it is the only way to find out.
@@ -51,7 +51,7 @@ export class CheckPage {
   }
 
   /** Tries again to close a page that the customer has left. */
-  async afterLeaving({ page, undecidedSince, ...checkout }: LeftPage): Promise<PageChange> {
+  async closeAfterLeaving({ page, undecidedSince, ...checkout }: LeftPage): Promise<PageChange> {
     const hasExpired = Date.parse(checkout.expiresAt) <= this.clock.now().getTime();
     if (hasExpired && this.isProviderGone(checkout)) return undecidedSince ? { status: 'processing' } : { status: 'expired' };
     const state = await this.pagesOf(checkout).read(page.pageId);

@@ -58,13 +58,17 @@ export const describeCharge = (payment: StoredPayment, attemptId: string, starte
   return { attemptId, orderId, amount, currency, startedAt, label, ...onlyProvider({ provider }) };
 };
 
-/** A gateway has more reasons than the API has codes. */
 const declined = (reason: string, payment: StoredPayment): DomainError => {
   if (reason === 'amount_too_small') return amountTooSmall(payment);
-  const known = Object.hasOwn(messages, reason) ? reason : 'card_declined';
-  const code = reason === 'not_processed' ? 'processing_error' : known;
+  const code = toApiCode(reason);
   const message = messages[code] ?? '';
   return new DomainError('payment-required', code, canTryAgain(payment) ? `${message} The order can still be paid.` : message);
+};
+
+/** A gateway has more reasons than the API has codes. */
+const toApiCode = (reason: string): string => {
+  if (reason === 'not_processed') return 'processing_error';
+  return Object.hasOwn(messages, reason) ? reason : 'card_declined';
 };
 
 const messages: Readonly<Record<string, string>> = {

@@ -70,8 +70,8 @@ export class PayOnPage {
 
     const switchesProvider = !this.belongsTo(checkout, request.provider);
     const state = await (switchesProvider
-      ? this.checkPage.beforeLeaving(before, checkout)
-      : this.checkPage.current(before, checkout));
+      ? this.checkPage.closeBeforeLeaving(before, checkout)
+      : this.checkPage.syncCurrent(before, checkout));
     const payment = await this.commitState(request.orderId, checkout, state);
 
     const expiresAt = pageClosesAt(payment, checkout);
@@ -90,14 +90,14 @@ export class PayOnPage {
     if (provider !== undefined) this.expectBound(provider);
     const payment = await this.payments.read(orderId);
     if (!payment?.checkout || !this.belongsTo(payment.checkout, provider)) return payment;
-    return this.recordState(orderId, payment.checkout, await this.checkPage.current(payment, payment.checkout));
+    return this.recordState(orderId, payment.checkout, await this.checkPage.syncCurrent(payment, payment.checkout));
   }
 
   /** Tries again to close the pages that the customer has left, and records money that has arrived on them. */
   async followLeft(orderId: string): Promise<PaymentState> {
     let payment = await this.payments.read(orderId);
     for (const checkout of payment?.leftPages ?? []) {
-      payment = await this.recordState(orderId, checkout, await this.checkPage.afterLeaving(checkout));
+      payment = await this.recordState(orderId, checkout, await this.checkPage.closeAfterLeaving(checkout));
     }
     return payment;
   }
@@ -147,7 +147,7 @@ export class PayOnPage {
       throw new DomainError('invalid', pageOfOtherProvider, message);
     }
     this.expectBound(provider);
-    return this.recordState(orderId, { checkoutId, pageId, ...stored }, await this.checkPage.named(pageId, stored));
+    return this.recordState(orderId, { checkoutId, pageId, ...stored }, await this.checkPage.readNamed(pageId, stored));
   }
 
   /** Money on a page is recorded together with its refunds and disputes, so that the order is not sent if it has some. */

@@ -46,6 +46,8 @@ export const stripeClient = ({ secretKey, url, timeoutMs = 10_000 }: StripeOptio
   });
 };
 
+type IntentAnswer = { readonly type: 'exists'; readonly id: string } | { readonly type: 'refused'; readonly code: string };
+
 // Stripe may forget an idempotency key after 24 hours.
 const keyIsKnownForMs = 23 * 3_600_000;
 
@@ -90,15 +92,15 @@ export class StripeGateway extends PaymentGateway {
     return withSafeErrors(async () => {
       const ageMs = this.clock.now().getTime() - Date.parse(charge.startedAt);
       if (ageMs > keyIsKnownForMs) return this.resolveOld(charge);
-      const intent = await this.intentOf(charge);
-      return typeof intent === 'string' ? work(intent) : intent;
+      const intent = await this.createOrFindIntent(charge);
+      return intent.type === 'refused' ? declined(intent.code) : work(intent.id);
     });
   }
 
-  /** Creates or finds the intent of an attempt. Returns its id, or why Stripe refuses it. */
-  private async intentOf({ attemptId, orderId, amount, currency, label }: GatewayCharge): Promise<string | ChargeOutcome> {
+  /** If the attempt has an intent already, Stripe answers its idempotency key with that intent. */
+  private async createOrFindIntent({ attemptId, orderId, amount, currency, label }: GatewayCharge): Promise<IntentAnswer> {
     const units = stripeAmount(amount, currency);
-    if (units === undefined) return declined('amount_not_chargeable');
+    if (units === undefined) return { type: 'refused', code: 'amount_not_chargeable' };
     try {
       const { id } = await this.stripe.paymentIntents.create(
         {
@@ -109,10 +111,10 @@ export class StripeGateway extends PaymentGateway {
         },
         { idempotencyKey: attemptId },
       );
-      return id;
+      return { type: 'exists', id };
     } catch (error) {
       // If the key was used with other parameters, the intent exists and may be charged.
-      if (isRefusal(error) && !isKeyTaken(error)) return declined(error.code ?? 'not_processed');
+      if (isRefusal(error) && !isKeyTaken(error)) return { type: 'refused', code: error.code ?? 'not_processed' };
       throw error;
     }
   }

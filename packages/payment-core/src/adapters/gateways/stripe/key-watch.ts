@@ -47,7 +47,10 @@ export class StripeKeyWatch {
         : { text: 'delete from gateway_refusals where request = $1 or status = 401', values: [request] },
     );
     // A refusal outdates what was stored about accepted requests, and the other way round.
-    for (const [other, known] of this.stored) if ((known.status === 200) === isRefused) this.stored.delete(other);
+    for (const [other, known] of this.stored) {
+      const wasRefused = known.status !== 200;
+      if (wasRefused !== isRefused) this.stored.delete(other);
+    }
     this.stored.set(request, { status, at });
   }
 }

@@ -69,7 +69,9 @@ export class StripeSweep {
     this.interval = setInterval(() => {
       this.running ??= withSafeErrors(() => this.sweep(onError))
         .catch(onError)
-        .finally(() => (this.running = undefined));
+        .finally(() => {
+          this.running = undefined;
+        });
     }, sweepEveryMs).unref();
   }
 

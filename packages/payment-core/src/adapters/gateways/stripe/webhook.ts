@@ -57,9 +57,13 @@ const verifiedEvent = (body: Buffer, signature: string, secret: string): Stripe.
   }
 };
 
-const attemptEvents = /^payment_intent\.(succeeded|processing|payment_failed)$/;
-const checkoutEvents = /^checkout\.session\./;
-const reportEvents = /^(refund\.|charge\.(refund|dispute))/;
+/** What an event is about: a card attempt, a payment page, or the refunds and disputes that a report lists. */
+const topicOf = (type: string): 'attempt' | 'page' | 'report' | undefined => {
+  if (/^payment_intent\.(succeeded|processing|payment_failed)$/.test(type)) return 'attempt';
+  if (type.startsWith('checkout.session.')) return 'page';
+  if (/^(refund\.|charge\.(refund|dispute))/.test(type)) return 'report';
+  return undefined;
+};
 
 const withMetadata = z.object({
   id: z.string().optional(),
@@ -79,24 +83,26 @@ export const eventHandler = (get: Resolve): HandleEvent => {
   const syncPayment = get(SyncPayment);
   const unknownPayments = new UnknownPayments(stripe, get(Database));
   return async ({ type, data: { object } }, report) => {
-    const needsReport = reportEvents.test(type);
-    if (!needsReport && !attemptEvents.test(type) && !checkoutEvents.test(type)) return;
-    const ours = withMetadata.safeParse(object).data ?? (needsReport ? await intentOf(stripe, object) : undefined);
+    const topic = topicOf(type);
+    if (topic === undefined) return;
+    const ours = withMetadata.safeParse(object).data ?? (topic === 'report' ? await readIntent(stripe, object) : undefined);
     if (!ours) return;
     const { orderId, attemptId, checkoutId } = ours.metadata;
-    const pageId = checkoutEvents.test(type) ? ours.id : undefined;
-    const isPaid = !needsReport && paidObject.safeParse(object).success;
-    const page = checkoutId && pageId ? { checkoutId, pageId } : undefined;
+    const page = topic === 'page' && checkoutId && ours.id ? { checkoutId, pageId: ours.id } : undefined;
     try {
-      if (await syncPayment.execute({ orderId, provider: 'stripe', page, attemptId })) return;
+      const payment = await syncPayment.execute({ orderId, provider: 'stripe', page, attemptId });
+      if (payment) return;
     } catch (error) {
       // Another provider of this shop may use the same Stripe account. Repeating its event would not help.
       if (!(error instanceof DomainError) || error.code !== pageOfOtherProvider) throw error;
       report(error);
       return;
     }
-    if (needsReport) await unknownPayments.update(orderId);
-    if (isPaid) {
+
+    // This shop does not have the order.
+    if (topic === 'report') {
+      await unknownPayments.update(orderId);
+    } else if (paidObject.safeParse(object).success) {
       report(moneyWithoutOrder(orderId, ours.id));
       await unknownPayments.add(orderId, object);
     }
@@ -104,7 +110,7 @@ export const eventHandler = (get: Resolve): HandleEvent => {
 };
 
 /** Disputes, and refunds from Stripe's dashboard, have no metadata. Their payment has. */
-const intentOf = (stripe: Stripe, object: unknown): Promise<z.infer<typeof withMetadata> | undefined> =>
+const readIntent = (stripe: Stripe, object: unknown): Promise<z.infer<typeof withMetadata> | undefined> =>
   withSafeErrors(async () => {
     const id = withIntent.safeParse(object).data?.payment_intent;
     try {
