@@ -6,7 +6,7 @@ import { type Difference, listDifferences, listGrantees, type Stage } from './ta
 import { readTableParts, type TablePart } from './table-parts.js';
 
 // All later transactions wait behind this lock.
-const longestWaitMs = 100;
+const maxLockWaitMs = 100;
 
 /**
  * A check constraint that marks our copies. Release 0.8.0 takes it for a migration and starts over, so it never swaps in a copy that lacks its
@@ -75,7 +75,7 @@ export class ShadowTable {
 
   /** Locks the live table until the transaction ends; rejects with 55P03 when another transaction holds it for long. */
   async lockLive(): Promise<void> {
-    await this.client.query(`set local lock_timeout = '${longestWaitMs}ms'`);
+    await this.client.query(`set local lock_timeout = '${maxLockWaitMs}ms'`);
     await this.client.query(`lock table ${this.live} in access exclusive mode`);
     // GRANT and REVOKE ignore that lock. This statement changes no privilege, but it locks the catalog rows that they would update.
     await this.client.query(`revoke grant option for all on ${this.live} from public`);
