@@ -31,6 +31,10 @@ export const paymentAttempt = z.object({
   repaid: decimal
     .exactOptional()
     .meta({ description: 'Only for money that an admin recorded after a lost dispute: its amount.' }),
+  receipt: code
+    .nullable()
+    .exactOptional()
+    .meta({ description: 'The reference of money that an admin recorded, such as a bank transfer. Null for other attempts.' }),
 });
 
 /** The `failureReason` of a refund of money that was received outside the payment gateway. An admin returns it, and records it as paid. */

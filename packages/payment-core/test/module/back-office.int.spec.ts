@@ -36,10 +36,12 @@ describe('The back office of payments', () => {
     const id = await service.place();
     await service.asAdmin(`/${id}/confirm`, { reference: 'transfer 1' });
     await service.cancel(id);
-    const { status, refunds } = await service.settled(id);
+    const { status, refunds, attempts } = await service.settled(id);
     expect(status).to.equal('confirmed');
+    expect(attempts[0]).to.include({ receipt: 'transfer 1', reason: 'received elsewhere: transfer 1' });
     expect(refunds[0]).to.include({ amount: '20.00', status: 'failed', failureReason: 'manual_refund' });
     const disputed = await paid();
+    expect((await service.paymentOf(disputed)).attempts[0]).to.include({ receipt: null });
     stripe.objects.dispute(disputed, 'needs_response');
     await stripe.webhooks.deliver();
     expect((await cases()).data.map(({ kind, orderId, dueBy }) => [kind, orderId, dueBy])).to.deep.equal([

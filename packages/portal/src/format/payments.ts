@@ -71,19 +71,15 @@ export const paymentBadge = (payment: PaymentResponse): Badge => {
   return status === 'confirmed' && refunds.length > 0 ? partlyRefunded : paymentStatuses[status];
 };
 
-/** An admin's reference of the money is in the reason of its attempt. */
-const receiptOf = ({ reason }: PaymentAttempt): string | undefined => /^received elsewhere: (.*)/s.exec(reason ?? '')?.[1];
-
 /** An order on credit keeps this attempt when its invoice is paid, and its policy changes. */
 export const isCreditApproval = (attempt: PaymentAttempt, policy: string | null | undefined): boolean =>
-  attempt.status === 'succeeded' && (policy === 'credit-limit' || (policy === 'elsewhere' && receiptOf(attempt) === undefined));
+  attempt.status === 'succeeded' && (policy === 'credit-limit' || (policy === 'elsewhere' && attempt.receipt === null));
 
 export const attemptTitle = (attempt: PaymentAttempt, policy: string | null | undefined): string => {
-  const { id, card, status } = attempt;
-  const receipt = receiptOf(attempt);
+  const { id, card, status, receipt } = attempt;
   if (policy === 'waived' && status === 'succeeded') return 'Waived: the rest is too small to charge';
   if (card) return `${sentence(card.brand)} •••• ${card.lastFour}`;
-  if (receipt !== undefined) return `Received directly: ${receipt}`;
+  if (receipt) return `Received directly: ${receipt}`;
   return id === null && !attempt.failure ? 'Payment without a card' : 'On the payment page';
 };
 

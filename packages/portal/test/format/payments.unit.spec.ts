@@ -74,13 +74,15 @@ describe('The words for money that has not moved', () => {
       number: 1,
       status: 'succeeded',
       reason: 'within the limit',
+      receipt: null,
       card: null,
       createdAt,
     };
     expect([onCredit, cancelled].map((payment) => paymentBadge(payment).text)).to.deep.equal(['On credit', 'Not charged']);
     expect(breakdownOf(order, cancelled)).to.include({ charged: '0.00', refunded: '0.00' });
     expect(attemptBadge(approval, 'elsewhere').text).to.equal('On credit');
-    expect(attemptBadge({ ...approval, reason: 'received elsewhere: 7' }, 'elsewhere').text).to.equal('Paid');
+    expect(attemptBadge({ ...approval, receipt: '7' }, 'elsewhere').text).to.equal('Paid');
+    expect(attemptTitle({ ...approval, receipt: '7' }, 'elsewhere')).to.equal('Received directly: 7');
     expect(attemptBadge(approval, 'card', true).text).to.equal('Charged');
     expect(eventTitle({ type: 'payment.confirmed', data: { decision: { policy: 'credit-limit' } } })).to.equal(
       'Approved on credit',

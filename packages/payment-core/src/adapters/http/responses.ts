@@ -2,6 +2,7 @@ import type { Dispute, PaymentResponse, Refund } from '@ordermill/contracts';
 import { formatMoney } from '@ordermill/kernel';
 import type { AdminDetails } from '../../application/ports/back-office.js';
 import type { ProviderDirectory } from '../../application/ports/providers.js';
+import { receiptOfAttempt } from '../../domain/collecting/receipts.js';
 import { repayableOf } from '../../domain/disputes/repayment.js';
 import { chargedBackBy } from '../../domain/disputes/stored-disputes.js';
 import { hasChargeback, leftOf, onlyProvider, type Payment, type StoredPayment } from '../../domain/payment.js';
@@ -20,7 +21,7 @@ export class PaymentResponses {
       status,
       reason,
       policy,
-      attempts: attempts.map(({ provider: _provider, ...attempt }) => attempt),
+      attempts: attempts.map(({ provider: _provider, ...attempt }) => ({ ...attempt, receipt: receiptOfAttempt(attempt) })),
       refunds: refunds.map((refund) => this.refund(refund, payment, forAdmin)),
       disputes: (payment.disputes ?? []).map((dispute) => this.dispute(dispute, payment)),
       waived: payment.waived ?? formatMoney({ minor: 0, currency }),
