@@ -57,7 +57,7 @@ export const voucherTotalsQuery = queryOptions({
 
 /** An extension may have had a route before Ordermill did, and then answers in its place. */
 const expectEntriesWith = <Body extends { readonly data: readonly object[] }>(fields: readonly string[], body: Body): Body => {
-  if (Array.isArray(body?.data) && body.data.every((entry) => fields.every((field) => field in entry))) return body;
+  if (Array.isArray(body.data) && body.data.every((entry) => fields.every((field) => field in entry))) return body;
   throw new Error('An extension of this shop answers in place of Ordermill. The log of the voucher service names its route.');
 };
 

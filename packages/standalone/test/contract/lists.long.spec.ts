@@ -46,9 +46,9 @@ describe('Lists', () => {
   const several = async (count: number, work: () => Promise<void>): Promise<void> => {
     for (let index = 0; index < count; index += 1) await work();
   };
+  const clientFor = (path: string): Client => (/^\/api\/(?:events|ops|vouchers\/)/.test(path) ? admin : client);
   const pageAt = async (path: string): Promise<AnyPage> => {
-    const { call } = /^\/api\/(?:events|ops)/.test(path) ? admin : client;
-    return (await (await call(path)).json()) as AnyPage;
+    return (await (await clientFor(path).call(path)).json()) as AnyPage;
   };
   const nextOf = ({ nextCursor, nextAfter }: AnyPage): string => {
     if (nextAfter !== null && nextAfter !== undefined) return `&after=${nextAfter}`;
@@ -73,6 +73,7 @@ describe('Lists', () => {
     ['/api/orders', 'id'],
     ['/api/payments', 'orderId'],
     ['/api/vouchers', 'code'],
+    ['/api/vouchers/all', 'code'],
   ] as const)
     it(`show every item at ${path} once, newest first, while more are added`, async () => {
       const { before, seen, pages } = await readWhileItGrows(`${path}?createdFrom=${startedAt}`, key, place);
@@ -138,9 +139,7 @@ describe('Lists', () => {
     it(`refuse invalid parameters at ${path}, and name them`, async () => {
       for (const [field, value] of faults) {
         const query = new URLSearchParams([[field, value]]).toString();
-        const answer = await (path.startsWith('/api/events') || path.startsWith('/api/ops') ? admin : client).call(
-          `${path}?${query}`,
-        );
+        const answer = await clientFor(path).call(`${path}?${query}`);
         const { code, errors } = (await answer.json()) as Problem;
         expect([answer.status, code, errors?.map((error) => error.path)], query).to.deep.equal([400, 'invalid_request', [field]]);
       }

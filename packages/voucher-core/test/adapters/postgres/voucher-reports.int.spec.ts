@@ -97,6 +97,8 @@ describe('The reports of vouchers', () => {
   });
 
   it('read no more rows for a page when the shop has ten times the vouchers', async () => {
+    // After a vacuum, PostgreSQL fetches fewer rows, which must not favour one of the two counts.
+    await database.query({ text: 'alter table vouchers set (autovacuum_enabled = false)' });
     await addVouchers(database, 1, 1_000);
     const few = await countRowsOfPages(database);
     await addVouchers(database, 1_001, 10_000);
