@@ -8,9 +8,9 @@ import {
 } from '@ordermill/contracts';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
-import { DeadLetterActions } from '../src/dead-letter-actions.js';
+import { DeadLetterActions } from '../src/dead-letters/actions.js';
 import { RabbitMqBroker } from '../src/rabbitmq/broker.js';
-import { ServiceDatabase } from '../src/service-database.js';
+import { ServiceDatabase } from '../src/database/service-database.js';
 import { brokenServer } from './support/broken-server.js';
 import { sentOrder, startOperations } from './support/operated-service.js';
 

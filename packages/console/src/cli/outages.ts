@@ -1,5 +1,5 @@
 // When a server is down, every service reports it, and so does every check that finds waiting work. This puts each outage into two lines.
-import { serviceOf } from '../dead-letters.js';
+import { serviceOf } from '../dead-letters/dead-letters.js';
 
 /** A problem or a warning of `status`. */
 export interface Finding {

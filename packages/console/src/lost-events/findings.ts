@@ -2,9 +2,9 @@
 import type { LostEvent, LostEventList, LostEventQuery, SystemProblem } from '@ordermill/contracts/library';
 import { groupBy, readEventKeys } from '@ordermill/eventing/internal';
 import { invalidField } from '@ordermill/kernel';
-import { serviceOf } from '../dead-letters.js';
-import type { ServiceDatabase } from '../service-database.js';
-import { findByName, readAll } from '../services.js';
+import { serviceOf } from '../dead-letters/dead-letters.js';
+import type { ServiceDatabase } from '../database/service-database.js';
+import { findByName, readAll } from '../database/services.js';
 import {
   checksUntilLost,
   checksUntilWarning,

@@ -1,8 +1,8 @@
 import { messageOf } from '@ordermill/eventing/internal';
-import type { Broker } from '../dead-letters.js';
-import { InProcessBroker } from '../in-process.js';
+import type { Broker } from '../dead-letters/dead-letters.js';
+import { InProcessBroker } from '../queues/in-process.js';
 import { RabbitMqBroker } from '../rabbitmq/broker.js';
-import type { ServiceDatabase } from '../service-database.js';
+import type { ServiceDatabase } from '../database/service-database.js';
 import type { MissingEvents } from './missing-events.js';
 import { MissingEventsStore } from './missing-events-store.js';
 import { Comparison } from './comparison.js';

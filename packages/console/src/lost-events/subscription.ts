@@ -1,6 +1,6 @@
 // Which events of a publisher a consumer must have received. Their instances record the facts, see runtime/routes.ts in @ordermill/eventing.
 import { type EventKey, matchesTopic } from '@ordermill/eventing/internal';
-import type { ServiceDatabase } from '../service-database.js';
+import type { ServiceDatabase } from '../database/service-database.js';
 
 /** All times are in milliseconds since 1970, by the clock of this process. */
 interface Route {

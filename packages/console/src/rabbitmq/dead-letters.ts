@@ -1,7 +1,13 @@
 import { hasReplyCode, namesOf } from '@ordermill/eventing/internal';
 import { DomainError, isError } from '@ordermill/kernel';
 import type { ConsumeMessage } from 'amqplib';
-import { ChosenLetters, type DeadLetter, DeadLetters, type LetterOutcome, type LetterSelection } from '../dead-letters.js';
+import {
+  ChosenLetters,
+  type DeadLetter,
+  DeadLetters,
+  type LetterOutcome,
+  type LetterSelection,
+} from '../dead-letters/dead-letters.js';
 import { unavailable } from './connection.js';
 import { sendCopies } from './copies.js';
 import { DeliveryLimit } from './delivery-limit.js';

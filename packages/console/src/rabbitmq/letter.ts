@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import type { CloudEvent } from '@ordermill/eventing/event-sourcing';
 import { identityOf, propertiesOf, propertiesOfCopy, redriveHeaders, senderHeaders } from '@ordermill/eventing/internal';
 import type { ConsumeMessage, Message } from 'amqplib';
-import { type DeadLetter, uuidOf } from '../dead-letters.js';
+import { type DeadLetter, uuidOf } from '../dead-letters/dead-letters.js';
 import type { Copy } from './copies.js';
 
 type Headers = Readonly<Record<string, unknown>>;

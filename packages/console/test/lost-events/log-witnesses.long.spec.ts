@@ -3,7 +3,7 @@ import { v7 as uuid } from 'uuid';
 import { LossChecker } from '../../src/lost-events/loss-checker.js';
 import { acceptLoss } from '../../src/lost-events/actions.js';
 import { readLossProblems } from '../../src/lost-events/findings.js';
-import { ServiceDatabase } from '../../src/service-database.js';
+import { ServiceDatabase } from '../../src/database/service-database.js';
 import { openTeam, type Team } from '../support/team.js';
 
 describe('A log that is never deleted', () => {

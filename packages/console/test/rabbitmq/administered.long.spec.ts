@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import { untilWaiting } from '@ordermill/eventing/testing';
 import { temporaryDirectory } from '@ordermill/testbed';
 import { expect } from 'chai';
-import type { LetterSelection } from '../../src/dead-letters.js';
+import type { LetterSelection } from '../../src/dead-letters/dead-letters.js';
 import { administeredQueues } from '../support/administered-queues.js';
 
 describe('Dead letters in queues that an administrator created', () => {

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { untilWaiting, withChannel } from '@ordermill/eventing/testing';
 import { connect } from 'amqplib';
 import { expect } from 'chai';
-import type { LetterSelection } from '../../src/dead-letters.js';
+import type { LetterSelection } from '../../src/dead-letters/dead-letters.js';
 import { rabbitmqBuses } from '../support/rabbitmq-buses.js';
 
 describe('Dead letters on a broker short of memory', () => {

@@ -2,7 +2,7 @@ import { testEvent, untilWaiting, withChannel } from '@ordermill/eventing/testin
 import { DomainError } from '@ordermill/kernel';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
-import type { DeadLetter, DeadLetters, LetterSelection } from '../../src/dead-letters.js';
+import type { DeadLetter, DeadLetters, LetterSelection } from '../../src/dead-letters/dead-letters.js';
 import { RabbitMqBroker } from '../../src/rabbitmq/broker.js';
 import { rabbitmqBuses } from '../support/rabbitmq-buses.js';
 

@@ -1,5 +1,5 @@
 import { withChannel } from '@ordermill/eventing/testing';
-import type { DeadLetter } from '../../src/dead-letters.js';
+import type { DeadLetter } from '../../src/dead-letters/dead-letters.js';
 import { RabbitMqBroker } from '../../src/rabbitmq/broker.js';
 import { privateRabbitmq, type RabbitmqNode } from './rabbitmq.js';
 

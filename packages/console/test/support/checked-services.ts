@@ -10,7 +10,7 @@ import { LossChecker } from '../../src/lost-events/loss-checker.js';
 import { listLostEvents } from '../../src/lost-events/findings.js';
 import { checksUntilWarning } from '../../src/lost-events/missing-events.js';
 import { RabbitMqBroker } from '../../src/rabbitmq/broker.js';
-import { ServiceDatabase } from '../../src/service-database.js';
+import { ServiceDatabase } from '../../src/database/service-database.js';
 import { openConsole } from './console.js';
 
 type Service = Eventing<pg.PoolClient>;

@@ -3,7 +3,7 @@ import { Arrivals, testEvent, type TestType } from '@ordermill/eventing/testing'
 import { DomainError } from '@ordermill/kernel';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
-import type { DeadLetter, DeadLetters, LetterSelection } from '../../src/dead-letters.js';
+import type { DeadLetter, DeadLetters, LetterSelection } from '../../src/dead-letters/dead-letters.js';
 
 export interface DeadLettersUnderTest {
   readonly bus: EventBus;

@@ -6,7 +6,7 @@ import { DomainError } from '@ordermill/kernel';
 import { createLogger, createService, defineService, inProcessBus } from '@ordermill/service-kit';
 import { EntitySchema, type MigrationInterface, type QueryRunner } from 'typeorm';
 import { z } from 'zod';
-import { InProcessBroker } from '../../src/in-process.js';
+import { InProcessBroker } from '../../src/queues/in-process.js';
 import { brokenServer } from './broken-server.js';
 import { openConsole } from './console.js';
 

@@ -11,7 +11,7 @@ import {
   type TimerTotals,
 } from '@ordermill/contracts/library';
 import { type Command, CommanderError } from 'commander';
-import { serviceOf } from '../../dead-letters.js';
+import { serviceOf } from '../../dead-letters/dead-letters.js';
 import { ApiFailure, type Session } from '../client.js';
 import { type Finding, formatFinding, summarizeOutages } from '../outages.js';
 import { count, printResult, tableOf } from '../terminal.js';

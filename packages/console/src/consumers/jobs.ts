@@ -1,0 +1,64 @@
+import type { JobList, JobResponse, JobsQuery } from '@ordermill/contracts/library';
+import { cancelJobIn, type Queryable, readJob, type Statement } from '@ordermill/eventing/internal';
+import type { ServiceDatabase } from '../database/service-database.js';
+
+type Group = Omit<JobList['groups'][number], 'group'> & { readonly group: string | null };
+
+/** Whether the consumer had `trackJobs` at its last start. Schemas before version 6 do not have the column. */
+export const isTracked = async (database: ServiceDatabase, consumer: string): Promise<boolean> => {
+  const text = `select from eventing.consumers where consumer = $1 and (to_jsonb(consumers) ->> 'results_ms')::float8 > 0`;
+  return (await database.queryOptional({ text, values: [consumer] })).length > 0;
+};
+
+/** SQL: the events of the consumer $1 that wait or run. An event that holds its subject as a dead letter is left out. */
+const jobsOf = (hasLanes: boolean): string => `(
+  select event_id, type, subject, error, due, 0 as place, coalesce(claimed_until > now(), false) as is_running,
+    ${hasLanes ? `coalesce(source, '/' || service) as source, group_key, priority` : `'/' || service as source, null as group_key, null::smallint as priority`}
+  from eventing.jobs where consumer = $1 and key is null
+  union all
+  select event_id, type, subject, case when position = head then error end, due, position,
+    position = head and claim is not null and due > now(), source, null, null
+  from eventing.held_subjects join eventing.held_events on subject_id = id
+  where consumer = $1 and (position > head or isfinite(due))) job`;
+
+/** Reads the consumer's whole backlog twice, because the largest groups cannot be found from a part of it. */
+export const readJobs = async (database: ServiceDatabase, consumer: string, { search, limit }: JobsQuery): Promise<JobList> => {
+  const [columns, tracked] = await Promise.all([database.columnsOf('eventing.jobs'), isTracked(database, consumer)]);
+  if (columns.length === 0) return { tracked, running: 0, waiting: 0, groups: [], data: [] };
+  const jobs = jobsOf(columns.includes('group_key'));
+  const isCancelled = `exists (select from eventing.job_results
+    where event_id = first.event_id and source = first.source and consumer = $1 and state = 'cancelled')`;
+  return database.transaction(async (tx) => {
+    // Compiling these statements would take longer than running them.
+    await tx.query({ text: 'set local jit = off' });
+    const [total, ...groups] = await tx.query<Group>({
+      text: `with counts as materialized (
+               select group_key, count(*) filter (where is_running) as running, count(*) filter (where not is_running) as waiting
+               from ${jobs} group by group_key)
+             select group_key as "group", running::int, waiting::int from (
+               select null as group_key, coalesce(sum(running), 0) as running, coalesce(sum(waiting), 0) as waiting from counts
+               union all table counts) counted
+             order by running + waiting desc, group_key nulls first limit 12`,
+      values: [consumer],
+    });
+    const data = await tx.query<JobResponse>({
+      text: `select event_id as "eventId", source, type, subject, group_key as "group", priority, error,
+               case when ${tracked ? isCancelled : 'false'} then 'cancelled' when is_running then 'running' else 'waiting' end as state
+             from (select * from ${jobs} where $2 in ('', event_id, subject, group_key) ${order} limit $3) first ${order}`,
+      values: [consumer, search ?? '', limit],
+    });
+    const named = groups.flatMap(({ group, ...counts }) => (group === null ? [] : { group, ...counts }));
+    // Without the option `group`, all jobs are in the group with the empty name.
+    const shown = named.some(({ group }) => group !== '') ? named.slice(0, 10) : [];
+    return { tracked, running: total?.running ?? 0, waiting: total?.waiting ?? 0, groups: shown, data };
+  });
+};
+
+const order = 'order by is_running desc, priority desc nulls last, due, place';
+
+/** Resolves with false if the job has ended or is unknown. Unlike `cancelJob`, it refuses an unknown id, which is probably a typing error. */
+export const cancelStoredJob = async (tx: Queryable, job: Parameters<typeof readJob>[1]): Promise<boolean> => {
+  const status = await readJob(tx, job);
+  const client = { queryIn: <Row extends object>(own: Queryable, statement: Statement) => own.query<Row>(statement) };
+  return status !== undefined && cancelJobIn(client, tx, job);
+};

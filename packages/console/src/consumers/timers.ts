@@ -1,0 +1,120 @@
+import type { FiredTimerResponse, TimerResponse, TimerTotals } from '@ordermill/contracts/library';
+import { consumersWithTimers, firstRows } from '@ordermill/eventing/internal';
+import type { Cursor, Dated, ServiceDatabase } from '../database/service-database.js';
+
+// Timers of the default consumer are in eventing.timers, those of named consumers in eventing.jobs. A key is unique within its service.
+
+export type Timer = Dated<TimerResponse, 'due'>;
+export type FiredTimer = Dated<FiredTimerResponse, 'firedAt'>;
+
+type Row<Item> = Omit<Item, 'consumer'> & { readonly consumer: string };
+type TimerRow = Row<Omit<Timer, 'cron'>> & { readonly cron: Timer['cron'] | null };
+
+// A Date has milliseconds, so pages are cut at milliseconds too.
+const due = `date_trunc('milliseconds', least(due, timestamptz '9999-12-31T23:59:59.999Z'))`;
+const columns = `key, service, consumer, type, subject, ${due} as due, rounds as failures, error, cron`;
+/** A timer whose type has no handler is retried without counting, so only its error tells. */
+export const hasFailed = '(rounds > 0 or error is not null or not isfinite(due))';
+/**
+ * SQL: a timer was set within the last minute, so it has not waited long even if it was set for a time in the past. Its id is a UUID of version 7,
+ * which begins with the milliseconds since 1970.
+ */
+export const isJustSet = `abs(('x' || translate(left(id::text, 13), '-', ''))::bit(48)::bigint / 1000.0 - extract(epoch from now())) < 60`;
+/** Two services can have a timer with the same key. */
+export const timerName = ({ key, service }: Pick<Timer, 'key' | 'service'>): string => `${key} ${service}`;
+const nameColumn = `(key || ' ' || service) collate "C"`;
+
+const common = 'key, service, type, subject, due, rounds, error';
+const plainColumns = `service as consumer, ${common}, null::json as cron`;
+const namedColumns = `consumer, ${common}, case when strpos(envelope, '"repeat":{') > 0 then envelope::json #> '{envelope,repeat}' end as cron`;
+
+/** SQL: the timers of the service $1. */
+const timersIn = async (database: ServiceDatabase): Promise<string> => {
+  const named = `union all select ${namedColumns} from eventing.jobs where key is not null and service = $1`;
+  return `(select ${plainColumns} from eventing.timers where service = $1 ${(await database.hasJobs()) ? named : ''}) timer`;
+};
+
+/**
+ * SQL: like `timersIn`, but without the timers that are due after the first $2 that meet a condition. No index has the order of a page, so the
+ * index on `due` first finds when the page ends, and only the timers until then need to be sorted.
+ */
+const firstTimersIn = async (database: ServiceDatabase, condition: string): Promise<string> => {
+  const hasJobs = await database.hasJobs();
+  const ofEachConsumer = (narrow: (query: string) => string): string => {
+    const plain = narrow(`select ${plainColumns} from eventing.timers where service = $1 and ${condition}`);
+    const named = narrow(`select ${namedColumns} from eventing.jobs where key is not null and consumer = name and ${condition}`);
+    const allNamed = `select job.* from (${consumersWithTimers}) consumers (name), lateral (${named}) job where split_part(name, '.', 1) = $1`;
+    return `((${plain}) ${hasJobs ? `union all ${allNamed}` : ''}) timer`;
+  };
+  const first = ofEachConsumer((query) => firstRows(`${query} order by due`, '$2::integer'));
+  return `(with page_end as (
+             select case when count(*) = $2 and max(due) < '9999-12-31' then max(due) + interval '1 millisecond' else 'infinity' end
+             from (select due from ${first} order by due limit $2) first)
+           select * from ${ofEachConsumer((query) => `${query} and due <= (table page_end) offset 0`)}) timer`;
+};
+
+const withoutDefault = <Item extends { readonly service: string }>({
+  consumer,
+  ...timer
+}: Item & { readonly consumer: string }) => ({
+  ...timer,
+  ...(consumer !== timer.service && { consumer }),
+});
+
+const toTimer = ({ cron, ...row }: TimerRow): Timer => ({ ...withoutDefault(row), ...(cron && { cron }) });
+
+/** The next timers after a place, at most `limit`. `failing`: only those that failed. */
+export const readTimers = async (
+  database: ServiceDatabase,
+  limit: number,
+  after: Cursor | undefined,
+  failing = false,
+): Promise<Timer[]> => {
+  const isAfter = after ? `due >= $3 and (${due}, ${nameColumn}) > ($3, $4)` : `due >= '-infinity'`;
+  // Few timers fail, so following the index would read the whole table in a slower way.
+  const timers = failing
+    ? `${await timersIn(database)} where ${hasFailed} and ${isAfter}`
+    : await firstTimersIn(database, isAfter);
+  const rows = await database.query<TimerRow>({
+    text: `select ${columns} from ${timers} order by ${due}, ${nameColumn} limit $2`,
+    values: [database.service, limit, ...(after ? [after.time, after.key] : [])],
+  });
+  return rows.map(toTimer);
+};
+
+export const readTimersOf = (database: ServiceDatabase, subjects: readonly string[]): Promise<Timer[]> =>
+  readWhere(database, 'subject', subjects);
+
+export const findTimer = async (database: ServiceDatabase, key: string): Promise<Timer | undefined> =>
+  (await readWhere(database, 'key', [key]))[0];
+
+const readWhere = async (database: ServiceDatabase, column: 'subject' | 'key', values: readonly string[]): Promise<Timer[]> => {
+  const rows = await database.query<TimerRow>({
+    text: `select ${columns} from ${await timersIn(database)} where ${column} = any($2) order by ${due}, key collate "C" limit 100`,
+    values: [database.service, values],
+  });
+  return rows.map(toTimer);
+};
+
+export const readTimerTotals = async (database: ServiceDatabase): Promise<Dated<TimerTotals, 'nextDue'>> => {
+  const { service } = database;
+  const [row] = await database.query<Omit<Dated<TimerTotals, 'nextDue'>, 'service'>>({
+    text: `select count(*)::int as waiting, count(*) filter (where due < now())::int as overdue,
+             count(*) filter (where ${hasFailed})::int as failing, min(due) filter (where isfinite(due)) as "nextDue"
+           from ${await timersIn(database)}`,
+    values: [service],
+  });
+  return { waiting: 0, overdue: 0, failing: 0, nextDue: null, ...row, service };
+};
+
+/** The last 100. Instances of version 0.1.0 record none. */
+export const readFiredTimers = async (database: ServiceDatabase, subjects: readonly string[]): Promise<FiredTimer[]> => {
+  const rows = await database.queryOptional<Row<FiredTimer>>({
+    // Ids grow with time.
+    text: `select $1::text as service, consumer, key, type, subject, fired_at as "firedAt" from unnest($2::text[]) wanted, lateral (
+             select * from eventing.fired_timers where subject = wanted and split_part(consumer, '.', 1) = $1 order by id desc limit 100) fired
+           order by fired_at desc limit 100`,
+    values: [database.service, subjects],
+  });
+  return rows.map(withoutDefault);
+};

@@ -1,0 +1,47 @@
+// A redrive deletes the dead letter, so the console keeps its error for the journey. Redrives and journeys also work without the table, which an
+// earlier schema lacks, and which a role may not have been granted after an update.
+import { extensionsOf } from '@ordermill/eventing/internal';
+import type { DeadLetter } from './dead-letters.js';
+import { type AuditRow, type ServiceDatabase, withoutAccess } from '../database/service-database.js';
+
+const longestError = 2_000;
+
+/** Stores the errors of letters that are about to be redriven. `entryIds` are the ids of their entries in the audit log, in the same order. */
+export const keepErrors = async (
+  database: ServiceDatabase,
+  letters: readonly DeadLetter[],
+  entryIds: readonly string[],
+): Promise<void> => {
+  const rows = letters.flatMap(({ service, eventId, subject, body, error }, index) => {
+    if (eventId === null) return []; // no journey shows it
+    const texts = { subject: subject && storable(subject), error: storable(error.slice(0, longestError)) };
+    return [{ id: entryIds[index], consumer: service, extensions: extensionsIn(body), ...texts }];
+  });
+  if (rows.length === 0) return;
+  const text = `insert into eventing.letter_errors (id, consumer, subject, extensions, error)
+                select id, consumer, subject, extensions, error
+                from jsonb_to_recordset($1::jsonb) as row (id uuid, consumer text, subject text, extensions jsonb, error text)`;
+  await database.query({ text, values: [JSON.stringify(rows)] }).catch(withoutAccess);
+};
+
+/** Adds the stored errors to the entries of redrives. */
+export const withErrors = async (database: ServiceDatabase, entries: readonly AuditRow[]): Promise<readonly AuditRow[]> => {
+  if (entries.length === 0) return entries;
+  const text = 'select id, error from eventing.letter_errors where id = any($1)';
+  const rows = await database
+    .query<{ id: string; error: string }>({ text, values: [entries.map(({ id }) => id)] })
+    .catch(withoutAccess);
+  return entries.map((entry) => ({ ...entry, ...rows.find(({ id }) => id === entry.id) }));
+};
+
+/** `erase` finds a tenant's rows by these. */
+const extensionsIn = (body: Uint8Array): object => {
+  try {
+    return extensionsOf(Object(JSON.parse(Buffer.from(body).toString())) as object);
+  } catch {
+    return {}; // not JSON
+  }
+};
+
+/** PostgreSQL rejects NUL and half of a surrogate pair. Line breaks stay. */
+const storable = (text: string): string => text.replaceAll(/[\0\p{Cs}]/gu, '\uFFFD');

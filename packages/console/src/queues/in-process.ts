@@ -1,0 +1,67 @@
+import type { InProcessEventBus } from '@ordermill/eventing/event-sourcing';
+import type { Queryable } from '@ordermill/eventing/internal';
+import {
+  type Broker,
+  type DeadLetter,
+  type LetterOutcome,
+  type LetterSelection,
+  type QueueStatus,
+  uuidOf,
+} from '../dead-letters/dead-letters.js';
+import { StoredDeadLetters } from '../dead-letters/stored-letters.js';
+
+export interface InProcessBrokerOptions {
+  readonly bus: InProcessEventBus;
+  readonly databaseOf: (service: string) => Queryable;
+  /** Called when a letter could not be sent or deleted. It stays a dead letter. */
+  readonly onError: (error: unknown) => void;
+}
+
+/** The in-process bus: its queues are in memory, its dead letters in the databases of the services. */
+export class InProcessBroker implements Broker {
+  readonly deadLetters: PostgresDeadLetters;
+
+  constructor(private readonly options: InProcessBrokerOptions) {
+    this.deadLetters = new PostgresDeadLetters(options);
+  }
+
+  async queues(services: readonly string[]): Promise<ReadonlyMap<string, readonly QueueStatus[]>> {
+    const { bus } = this.options;
+    const found = services.map(async (service) => {
+      const { waiting, delayed, consumers } = bus.lengthsOf(service);
+      const queues: readonly QueueStatus[] = [
+        { queue: service, role: 'events', ready: waiting, consumers },
+        { queue: `${service}.retry`, role: 'retry', ready: delayed, consumers: 0 },
+        { queue: `${service}.dlq`, role: 'dead letters', ready: await this.deadLetters.count(service), consumers: 0 },
+      ];
+      // As on RabbitMQ, a service without handlers has no queues, so it lacks no consumer.
+      const hasSubscribed = (await bus.findQueue(service)) !== undefined;
+      return [service, hasSubscribed ? queues : queues.filter(({ ready }) => ready > 0)] as const;
+    });
+    return new Map(await Promise.all(found));
+  }
+}
+
+class PostgresDeadLetters extends StoredDeadLetters {
+  constructor(private readonly options: InProcessBrokerOptions) {
+    super(options.databaseOf);
+  }
+
+  override async redrive(service: string, selection: LetterSelection, body?: Uint8Array): Promise<LetterOutcome> {
+    const { matched, letters } = await this.choose(service, selection);
+    for (const letter of letters) this.send(letter, body ?? letter.body);
+    return { matched, done: letters.length };
+  }
+
+  /** Delivers a letter again and deletes it when it was handled, or is a dead letter again. */
+  private send(letter: DeadLetter, body: Uint8Array): void {
+    const { bus, onError } = this.options;
+    const { id, service, tries, firstFailedAt } = letter;
+    const sending = bus
+      .deliver(service, body, { tries, firstFailedAt, letterId: uuidOf(letter) })
+      .then(() => this.delete(service, [letter]))
+      .catch(onError)
+      .then(() => void this.sent.delete(id));
+    this.sent.set(id, sending);
+  }
+}

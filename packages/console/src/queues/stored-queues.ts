@@ -1,0 +1,73 @@
+import { countQueues, countWaitingEvents, type QueueCounts } from '@ordermill/eventing/internal';
+import { isOfService, type ServiceDatabase } from '../database/service-database.js';
+
+type Counts = Pick<QueueCounts, 'waiting' | 'retrying' | 'postponed'>;
+
+/** What the tables of a service know of one consumer. */
+export interface StoredQueue extends Counts {
+  readonly deadLetters: number;
+  /** Whether its events arrive in its tables, as with `broker: 'postgres'`. */
+  readonly isFilledByPublishers: boolean;
+  readonly instances: number;
+  /** The live instances that handle its events on RabbitMQ. */
+  readonly instancesOnBroker: number;
+  readonly isPaused: boolean;
+}
+
+const noWork: Counts = { waiting: 0, retrying: 0, postponed: 0 };
+
+/** By consumer. The default consumer is always first, even if the service does not use it. */
+export const readStoredQueues = async (database: ServiceDatabase): Promise<ReadonlyMap<string, StoredQueue>> => {
+  const recorded = (await database.consumers()).map(({ consumer }) => consumer);
+  const [deadLetters, filled, instances, pauses] = await Promise.all([
+    countDeadLetters(database),
+    readFilledQueues(database),
+    database.instances(),
+    database.pauses(),
+  ]);
+  const names = [...new Set([database.service, ...recorded, ...filled, ...deadLetters.keys()])];
+  const counts = (await database.hasJobs()) ? await countQueues(database, names) : await countInVersion3(database, recorded);
+  // An instance of 0.1.0 does not register itself, but it holds the lease of the relay.
+  const unregistered = instances.length === 0 && (await database.relay()).leading ? 1 : 0;
+
+  const countInstances = (name: string): number => {
+    const registered = instances.filter(({ consumers }) => Object.hasOwn(consumers, name)).length;
+    if (filled.includes(name)) return registered;
+    // A service without handlers has no consumer to miss, so every instance counts.
+    if (recorded.length === 0) return instances.length + unregistered;
+    return recorded.includes(name) ? registered + unregistered : registered;
+  };
+  const onRabbitMq = instances.filter(({ transport }) => transport === 'rabbitmq');
+  const describe = (name: string): StoredQueue => ({
+    ...(counts.find(({ consumer }) => consumer === name) ?? noWork),
+    deadLetters: deadLetters.get(name) ?? 0,
+    isFilledByPublishers: filled.includes(name),
+    instances: countInstances(name),
+    instancesOnBroker: onRabbitMq.filter(({ consumers }) => consumers[name]?.length).length,
+    isPaused: pauses.some(({ consumer }) => consumer === name),
+  });
+  return new Map(names.map((name) => [name, describe(name)]));
+};
+
+const countDeadLetters = async (database: ServiceDatabase): Promise<ReadonlyMap<string, number>> => {
+  const rows = await database.query<{ consumer: string; count: number }>({
+    text: `select service as consumer, count(*)::int as count from eventing.dead_letters
+           where ${isOfService('$1')} group by service order by service`,
+    values: [database.service],
+  });
+  return new Map(rows.map(({ consumer, count }) => [consumer, count]));
+};
+
+const readFilledQueues = async (database: ServiceDatabase): Promise<readonly string[]> => {
+  const rows = await database.queryOptional<{ consumer: string }>({
+    text: `select consumer from eventing.queues where split_part(consumer, '.', 1) = $1 and not has_broker order by consumer`,
+    values: [database.service],
+  });
+  return rows.map(({ consumer }) => consumer);
+};
+
+/** Version 3 of the schema stores only the events of ordered consumers. */
+const countInVersion3 = (database: ServiceDatabase, consumers: readonly string[]) =>
+  Promise.all(
+    consumers.map(async (consumer) => ({ ...noWork, consumer, waiting: await countWaitingEvents(database, consumer) })),
+  );
