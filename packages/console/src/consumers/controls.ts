@@ -14,7 +14,9 @@ import { DomainError } from '@ordermill/kernel';
 import type { Application } from '../application.js';
 import { serviceOf } from '../dead-letters/dead-letters.js';
 import { cancelStoredJob, isTracked, readJobs } from './jobs.js';
-import { type AuditRow, type ServiceDatabase, withoutTable } from '../database/service-database.js';
+import type { AuditRow } from '../database/audit-log.js';
+import { withoutTable } from '../database/errors.js';
+import type { ServiceDatabase } from '../database/service-database.js';
 import { findByName } from '../database/services.js';
 import { findTimer, hasFailed } from './timers.js';
 

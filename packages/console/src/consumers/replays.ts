@@ -11,7 +11,8 @@ import {
 } from '@ordermill/eventing/internal';
 import { DomainError, invalidField } from '@ordermill/kernel';
 import { serviceOf } from '../dead-letters/dead-letters.js';
-import { type ServiceDatabase, withoutTable } from '../database/service-database.js';
+import { withoutTable } from '../database/errors.js';
+import type { ServiceDatabase } from '../database/service-database.js';
 import { databasesOf, findByName, noAnswerFrom, readAll } from '../database/services.js';
 
 const mostListed = 20;

@@ -4,7 +4,8 @@ import { countSagas, listSagas, readSaga, requestSagaFailure } from '@ordermill/
 import { DomainError, invalidField } from '@ordermill/kernel';
 import { change } from './controls.js';
 import { serviceOf } from '../dead-letters/dead-letters.js';
-import { type ServiceDatabase, withoutTable } from '../database/service-database.js';
+import { withoutTable } from '../database/errors.js';
+import type { ServiceDatabase } from '../database/service-database.js';
 import { findByName } from '../database/services.js';
 
 export const readSagaCounts = (database: ServiceDatabase): Promise<readonly SagaCount[]> =>

@@ -1,6 +1,8 @@
 import type { FiredTimerResponse, TimerResponse, TimerTotals } from '@ordermill/contracts/library';
 import { consumersWithTimers, firstRows } from '@ordermill/eventing/internal';
-import type { Cursor, Dated, ServiceDatabase } from '../database/service-database.js';
+import type { ServiceDatabase } from '../database/service-database.js';
+import type { Dated } from '../database/tables.js';
+import type { Cursor } from '../http/paging.js';
 
 // Timers of the default consumer are in eventing.timers, those of named consumers in eventing.jobs. A key is unique within its service.
 

@@ -1,31 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { AuditEntry, ProjectionResponse, RelayResponse } from '@ordermill/contracts/library';
-import {
-  listPauses,
-  type Queryable,
-  readInstances,
-  readRelayStatus,
-  type Statement,
-  translateError,
-  unreachable,
-} from '@ordermill/eventing/internal';
-import { DomainError, isError } from '@ordermill/kernel';
-import pg from 'pg';
-import { v7 as uuid } from 'uuid';
+import type { ProjectionResponse, RelayResponse } from '@ordermill/contracts/library';
+import { listPauses, type Queryable, readInstances, readRelayStatus, type Statement } from '@ordermill/eventing/internal';
+import type { Cursor } from '../http/paging.js';
+import { type AuditRow, readAudit, readAuditOf, recordActions } from './audit-log.js';
 import { ConnectionPool } from './connection-pool.js';
-
-/** The next page of a list begins after this time and key. */
-export interface Cursor {
-  readonly time: Date;
-  readonly key: string;
-}
-
-/** Rows as JSON shows them, but with dates. */
-export type Dated<Row, Names extends keyof Row> = Omit<Row, Names> & {
-  readonly [Name in Names]: Date | Extract<Row[Name], null>;
-};
-
-export type AuditRow = Dated<AuditEntry, 'at'>;
+import { codeOf, missingTable, throwExplained, throwUnreachable, withoutTable } from './errors.js';
+import { cancelRebuild, readProjections, readRunningRebuilds, requestRebuild } from './projections.js';
+import { archiveService, isOfService } from './tables.js';
 
 /** A consumer as it recorded itself at its last start. */
 export interface KnownConsumer {
@@ -38,29 +19,8 @@ export interface KnownConsumer {
   readonly exchange: string | null;
 }
 
-/** The shop's archive. The view `eventing.handled_messages` and the audit entries without a `letter_id` are its own. */
-const archiveService = 'event-store';
-
 const lateSeconds = 10;
 const observedSeconds = 3;
-
-const missingDatabase = '3D000';
-const missingTable = '42P01';
-const missingRight = '42501';
-const codeOf = (error: unknown): string | undefined => (error instanceof pg.DatabaseError ? error.code : undefined);
-
-/**
- * `$1` is the service. The table has no column for it, so an entry about a refused event has the `letter_id` `SERVICE.`, and one about a consumer,
- * schedule or timer has `SERVICE:TARGET`. Earlier releases do not list the latter.
- */
-const ofItsLetters = `starts_with(letter_id, $1 || '.')`;
-const ofItsControls = `starts_with(letter_id, $1 || ':')`;
-const auditColumns = `id, $1::text as service, at, actor, action, event_id as "eventId", event_type as "eventType",
-  case when ${ofItsLetters} and letter_id <> $1 || '.' then letter_id else '' end as "letterId",
-  case when ${ofItsControls} then substr(letter_id, length($1) + 2) end as target`;
-
-type AuditColumns = Omit<AuditRow, 'target'> & { readonly target: string | null };
-const toAuditRow = ({ target, ...row }: AuditColumns): AuditRow => ({ ...row, ...(target !== null && { target }) });
 
 /**
  * Reads and changes the schema `eventing` of one service, while the service runs or not. Rejects with a DomainError `store_unavailable` when
@@ -227,143 +187,31 @@ export class ServiceDatabase implements Queryable {
     return { ...after, moving };
   }
 
-  /** Actions of operators, newest first. */
-  async audit(limit: number, after: Cursor | undefined): Promise<AuditRow[]> {
-    const ownsUnnamed = this.service === archiveService || !(await this.isShared());
-    const rows = await this.queryOptional<AuditColumns>({
-      text: `select ${auditColumns} from eventing.operations
-             where (($3 and letter_id is null) or ${ofItsLetters} or ${ofItsControls}) ${after ? 'and (at, id) < ($4, $5::uuid)' : ''}
-             order by at desc, id desc limit $2`,
-      values: [this.service, limit, ownsUnnamed, ...(after ? [after.time, after.key] : [])],
-    });
-    return rows.map(toAuditRow);
+  audit(limit: number, after: Cursor | undefined): Promise<AuditRow[]> {
+    return readAudit(this, limit, after);
   }
 
-  /** Actions of operators on these events and their dead letters, oldest first. */
-  async auditOf(eventIds: readonly string[]): Promise<AuditRow[]> {
-    const rows = await this.queryOptional<AuditColumns>({
-      text: `select ${auditColumns} from eventing.operations
-             where event_id = any($2) and (${ofItsLetters} or (${ofItsControls} and action = 'accept-loss')) order by at, id`,
-      values: [this.service, eventIds],
-    });
-    return rows.map(toAuditRow);
+  auditOf(eventIds: readonly string[]): Promise<AuditRow[]> {
+    return readAuditOf(this, eventIds);
   }
 
-  /** Resolves with the ids of the entries. `tx`: the transaction of the action, if it has one. */
-  async record(entries: readonly Omit<AuditRow, 'id' | 'service'>[], tx: Queryable = this): Promise<readonly string[]> {
-    const rows = entries.map(({ target, ...entry }) => ({
-      ...entry,
-      id: uuid(),
-      letterId: target === undefined ? entry.letterId : storable(`${this.service}:${target}`),
-      eventId: storable(entry.eventId),
-      eventType: storable(entry.eventType),
-    }));
-    await tx.query({
-      text: `insert into eventing.operations (id, at, actor, action, letter_id, event_id, event_type)
-             select id, at, actor, action, "letterId", "eventId", "eventType"
-             from jsonb_to_recordset($1::jsonb) as row (id uuid, at timestamptz, actor text, action text,
-               "letterId" text, "eventId" text, "eventType" text)`,
-      values: [JSON.stringify(rows)],
-    });
-    return rows.map(({ id }) => id);
+  record(entries: readonly Omit<AuditRow, 'id' | 'service'>[], tx: Queryable = this): Promise<readonly string[]> {
+    return recordActions(this, entries, tx);
   }
 
-  async projections(): Promise<ProjectionResponse[]> {
-    const isOwn = (await this.isShared()) ? 'streams.service = $1' : isOwner('$1');
-    return this.queryOptional({
-      text: `select $1::text as service, streams.projection as name, category, view, case when id is not null then jsonb_build_object(
-               'id', id, 'status', status, 'requestedBy', requested_by, 'requestedAt', ${iso('requested_at')},
-               'startedAt', ${iso('started_at')}, 'finishedAt', ${iso('finished_at')}, 'eventsRead', events_read,
-               'eventsTotal', events_total, 'streams', rebuilds.streams, 'error', error,
-               'eventsPerSecond', round(events_read * 1000.0 / greatest(working_ms, 1))) end as rebuild
-             from eventing.streams left join eventing.rebuilds on rebuilds.projection = streams.projection
-             where streams.projection is not null and ${isOwn} order by streams.projection`,
-      values: [this.service],
-    });
+  projections(): Promise<ProjectionResponse[]> {
+    return readProjections(this);
   }
 
-  /** The projections that are being rebuilt in the database, including those of other services that share it. */
-  async runningRebuilds(): Promise<readonly string[]> {
-    const text = 'select projection from eventing.rebuilds where finished_at is null';
-    return (await this.queryOptional<{ projection: string }>({ text })).map(({ projection }) => projection);
+  runningRebuilds(): Promise<readonly string[]> {
+    return readRunningRebuilds(this);
   }
 
-  /** Requests a rebuild, unless one is running. The service runs it. */
-  async requestRebuild(name: string, requestedBy: string): Promise<ProjectionResponse> {
-    await this.projection(name);
-    await this.query({
-      text: `insert into eventing.rebuilds as known (projection, id, status, requested_by) values ($1, $2, 'waiting', $3)
-             on conflict (projection) do update set id = excluded.id, status = 'waiting', requested_by = excluded.requested_by,
-               requested_at = now(), started_at = null, finished_at = null, built_to = '', followed = null,
-               events_read = 0, events_total = 0, streams = 0, working_ms = 0, error = null
-             where known.finished_at is not null`,
-      values: [name, uuid(), requestedBy],
-    });
-    const projection = await this.projection(name);
-    if (projection.rebuild?.status === 'cancelling')
-      throw new DomainError('conflict', 'rebuild_cancelling', 'A rebuild is being cancelled. Try again in a moment.');
-    return projection;
+  requestRebuild(name: string, requestedBy: string): Promise<ProjectionResponse> {
+    return requestRebuild(this, name, requestedBy);
   }
 
-  async cancelRebuild(name: string): Promise<ProjectionResponse> {
-    await this.projection(name);
-    const cancelled = await this.query({
-      text: `update eventing.rebuilds set status = 'cancelling' where projection = $1 and finished_at is null returning 1`,
-      values: [name],
-    });
-    if (cancelled.length === 0)
-      throw new DomainError('conflict', 'rebuild_not_running', 'No rebuild of this projection is running.');
-    return this.projection(name);
-  }
-
-  private async projection(name: string): Promise<ProjectionResponse> {
-    const found = (await this.projections()).find((projection) => projection.name === name);
-    if (!found) throw projectionNotFound();
-    return found;
+  cancelRebuild(name: string): Promise<ProjectionResponse> {
+    return cancelRebuild(this, name);
   }
 }
-
-/** Whatever prevents a connection is an outage, because servers and poolers refuse logins with all kinds of codes. */
-const throwUnreachable = (error: unknown): never => {
-  if (codeOf(error) === missingDatabase)
-    throw new DomainError('unavailable', 'store_unavailable', 'the service has not created its database', { cause: error });
-  throw unreachable(error);
-};
-
-const throwExplained = (error: unknown): never => {
-  const code = codeOf(error);
-  if (code === missingTable || code === missingRight)
-    throw new DomainError('unavailable', 'store_unavailable', (error as Error).message, { cause: error });
-  throw translateError(error);
-};
-
-/** For `catch`: returns no rows when a table does not exist. */
-export const withoutTable = (error: unknown): never[] => {
-  if (isError(error) && codeOf(error.cause) === missingTable) return [];
-  throw error;
-};
-
-/** As `withoutTable`, but also when the role has no right to use the table. */
-export const withoutAccess = (error: unknown): never[] => (lacksRight(error) ? [] : withoutTable(error));
-
-export const lacksRight = (error: unknown): boolean => isError(error) && codeOf(error.cause) === missingRight;
-
-/** SQL: whether a row of the inbox belongs to a consumer of the service. */
-export const isOfService = (service: string): string => `split_part(service, '.', 1) = ${service}`;
-
-export const projectionNotFound = (): DomainError =>
-  new DomainError('not-found', 'projection_not_found', 'There is no projection with this name.');
-
-/**
- * SQL: whether the service owns the database. Services may share one, and tables that only event-sourced services have do not name the service of a
- * row: they belong to the default service of the log. A database with the shared layout has no owner.
- */
-export const isOwner = (service: string): string =>
-  `exists (select from pg_attrdef join pg_attribute on attrelid = adrelid and attnum = adnum
-           where adrelid = 'eventing.event_log'::regclass and attname = 'service'
-             and pg_get_expr(adbin, adrelid) = quote_literal(${service}::text) || '::text')`;
-
-const iso = (column: string): string => `to_char(${column} at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"')`;
-
-// The publisher of the event chose these texts. PostgreSQL rejects NUL, and JSON half of a surrogate pair.
-const storable = (text: string | null): string | null => text?.replaceAll(/[\p{Cc}\p{Cs}]/gu, '\uFFFD') ?? null;

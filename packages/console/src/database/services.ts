@@ -45,3 +45,13 @@ export const readAll = async <Result>(
   const reason = messageOf(outcomes.find((outcome) => outcome.status === 'rejected')?.reason ?? 'none is configured');
   throw new DomainError('unavailable', 'service_unavailable', `No database can be read: ${reason}.`);
 };
+
+/** One list from the databases of all services, or from that of the `service` in the query. */
+export const listFrom = async <Item>(
+  databases: readonly ServiceDatabase[],
+  { service, limit }: { readonly service?: string | undefined; readonly limit?: number },
+  read: (database: ServiceDatabase) => Promise<readonly Item[]>,
+): Promise<{ readonly data: readonly Item[]; readonly unavailable: readonly string[] }> => {
+  const { results, unavailable } = await readAll(databasesOf(databases, service), read);
+  return { data: results.flat().slice(0, limit), unavailable };
+};

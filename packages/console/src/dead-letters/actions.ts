@@ -24,7 +24,9 @@ import {
 } from './dead-letters.js';
 import { findHeldLetter } from '../consumers/held-events.js';
 import { keepErrors } from './letter-errors.js';
-import type { AuditRow, Cursor, ServiceDatabase } from '../database/service-database.js';
+import type { AuditRow } from '../database/audit-log.js';
+import type { ServiceDatabase } from '../database/service-database.js';
+import type { Cursor } from '../http/paging.js';
 import { databasesOf, findByName } from '../database/services.js';
 
 export interface DeadLetterActionsOptions {

@@ -93,22 +93,3 @@ export class ChosenLetters<Item> {
     if (this.items.length < limit && (this.items.length === 0 || this.bytes <= maxBytes)) this.items.push(item);
   }
 }
-
-export interface QueueStatus {
-  readonly queue: string;
-  readonly role: 'events' | 'retry' | 'dead letters';
-  /** Waiting messages. */
-  readonly ready: number;
-  readonly consumers: number;
-}
-
-/** What operators can read and change of a bus. */
-export interface Broker {
-  readonly namespace?: string;
-  readonly deadLetters: DeadLetters;
-  /** The queues of some consumers, by consumer. `delays` has their retry delays, if they are known. Rejects with a DomainError when the broker cannot be reached. */
-  queues(
-    services: readonly string[],
-    delays?: ReadonlyMap<string, readonly number[]>,
-  ): Promise<ReadonlyMap<string, readonly QueueStatus[]>>;
-}

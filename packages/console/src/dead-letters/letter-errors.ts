@@ -2,7 +2,9 @@
 // earlier schema lacks, and which a role may not have been granted after an update.
 import { extensionsOf } from '@ordermill/eventing/internal';
 import type { DeadLetter } from './dead-letters.js';
-import { type AuditRow, type ServiceDatabase, withoutAccess } from '../database/service-database.js';
+import type { AuditRow } from '../database/audit-log.js';
+import { withoutAccess } from '../database/errors.js';
+import type { ServiceDatabase } from '../database/service-database.js';
 
 const longestError = 2_000;
 

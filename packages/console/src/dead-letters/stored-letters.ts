@@ -9,7 +9,8 @@ import {
   serviceOf,
   uuidOf,
 } from './dead-letters.js';
-import { type ServiceDatabase, withoutTable } from '../database/service-database.js';
+import { withoutTable } from '../database/errors.js';
+import type { ServiceDatabase } from '../database/service-database.js';
 
 /** `id` is the UUID alone. */
 type Row = Omit<DeadLetter, 'service' | 'routingKey' | 'headers'> & {

@@ -5,7 +5,9 @@ import type { Application, Sources } from '../application.js';
 import { type DeadLetters, type DeadLetterSummary, readLetters, serviceOf, summaryOf } from '../dead-letters/dead-letters.js';
 import { findFlow, type Flow, readEvents, type StoredEvent } from './flows.js';
 import { withErrors } from '../dead-letters/letter-errors.js';
-import { type AuditRow, isOfService, type KnownConsumer, type ServiceDatabase } from '../database/service-database.js';
+import type { AuditRow } from '../database/audit-log.js';
+import type { KnownConsumer, ServiceDatabase } from '../database/service-database.js';
+import { isOfService } from '../database/tables.js';
 import { noAnswerFrom } from '../database/services.js';
 import { type FiredTimer, readFiredTimers, readTimersOf, type Timer } from '../consumers/timers.js';
 

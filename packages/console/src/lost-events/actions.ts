@@ -2,7 +2,7 @@
 import type { AcceptLossBody, AcceptLossResponse, ResendLostBody, ResendLostResponse } from '@ordermill/contracts/library';
 import { type EventKey, matchesTopic, messageOf, readEventKeys, storeReplaysOf } from '@ordermill/eventing/internal';
 import { DomainError } from '@ordermill/kernel';
-import { lacksRight } from '../database/service-database.js';
+import { lacksRight } from '../database/errors.js';
 import { type Entry, keyOf } from './missing-events.js';
 import type { LossChecker } from './loss-checker.js';
 import { counted, type Finding, readFindings } from './findings.js';

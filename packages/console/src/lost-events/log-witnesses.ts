@@ -1,6 +1,7 @@
 // The other direction: an event that a consumer has handled is a witness that its publisher's log once had it. If a log that is never deleted
 // lacks its witnesses, the publisher's database was replaced or went back in time.
-import { isOwner, type ServiceDatabase } from '../database/service-database.js';
+import type { ServiceDatabase } from '../database/service-database.js';
+import { isOwner } from '../database/tables.js';
 import type { Witnesses } from './missing-events.js';
 import type { MissingEventsStore } from './missing-events-store.js';
 

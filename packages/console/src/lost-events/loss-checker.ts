@@ -1,5 +1,5 @@
 import { messageOf } from '@ordermill/eventing/internal';
-import type { Broker } from '../dead-letters/dead-letters.js';
+import type { Broker } from '../queues/broker.js';
 import { InProcessBroker } from '../queues/in-process.js';
 import { RabbitMqBroker } from '../rabbitmq/broker.js';
 import type { ServiceDatabase } from '../database/service-database.js';

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
-import { type ServiceDatabase, withoutAccess } from '../database/service-database.js';
+import { withoutAccess } from '../database/errors.js';
+import type { ServiceDatabase } from '../database/service-database.js';
 import { takeOverRecord } from './legacy.js';
 import { type Entry, type MissingEvents, nothingMissing } from './missing-events.js';
 

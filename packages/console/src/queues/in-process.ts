@@ -1,13 +1,7 @@
 import type { InProcessEventBus } from '@ordermill/eventing/event-sourcing';
 import type { Queryable } from '@ordermill/eventing/internal';
-import {
-  type Broker,
-  type DeadLetter,
-  type LetterOutcome,
-  type LetterSelection,
-  type QueueStatus,
-  uuidOf,
-} from '../dead-letters/dead-letters.js';
+import { type DeadLetter, type LetterOutcome, type LetterSelection, uuidOf } from '../dead-letters/dead-letters.js';
+import type { Broker, QueueStatus } from './broker.js';
 import { StoredDeadLetters } from '../dead-letters/stored-letters.js';
 
 export interface InProcessBrokerOptions {

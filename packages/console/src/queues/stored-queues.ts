@@ -1,5 +1,6 @@
 import { countQueues, countWaitingEvents, type QueueCounts } from '@ordermill/eventing/internal';
-import { isOfService, type ServiceDatabase } from '../database/service-database.js';
+import type { ServiceDatabase } from '../database/service-database.js';
+import { isOfService } from '../database/tables.js';
 
 type Counts = Pick<QueueCounts, 'waiting' | 'retrying' | 'postponed'>;
 

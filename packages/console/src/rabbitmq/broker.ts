@@ -1,6 +1,6 @@
 import type { Problem } from '@ordermill/eventing';
 import { defaultRetryPolicy, queuesOf } from '@ordermill/eventing/internal';
-import type { Broker, QueueStatus } from '../dead-letters/dead-letters.js';
+import type { Broker, QueueStatus } from '../queues/broker.js';
 import { replyCodes, unlessReply, withConnection } from './connection.js';
 import { RabbitMqDeadLetters } from './dead-letters.js';
 import { PublishProbe } from './publish-probe.js';

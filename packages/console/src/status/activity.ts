@@ -1,6 +1,7 @@
 import type { ActivityBucketResponse } from '@ordermill/contracts/library';
 import { groupBy, timerSource } from '@ordermill/eventing/internal';
-import { isOfService, isOwner, type ServiceDatabase } from '../database/service-database.js';
+import type { ServiceDatabase } from '../database/service-database.js';
+import { isOfService, isOwner } from '../database/tables.js';
 
 type Bucket = Omit<ActivityBucketResponse, 'at'> & { readonly at: Date };
 

@@ -13,7 +13,8 @@ import {
 import type { Application, Sources } from '../application.js';
 import type { LossChecker } from '../lost-events/loss-checker.js';
 import { counted, readLossProblems } from '../lost-events/findings.js';
-import { type ServiceDatabase, withoutTable } from '../database/service-database.js';
+import { withoutTable } from '../database/errors.js';
+import type { ServiceDatabase } from '../database/service-database.js';
 import { readInTime } from '../database/services.js';
 import { stalledQueues } from './stalled-queues.js';
 import { isJustSet } from '../consumers/timers.js';

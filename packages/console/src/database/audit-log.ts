@@ -1,0 +1,69 @@
+// The table `eventing.operations`, which has the actions of operators.
+import type { AuditEntry } from '@ordermill/contracts/library';
+import type { Queryable } from '@ordermill/eventing/internal';
+import { v7 as uuid } from 'uuid';
+import type { Cursor } from '../http/paging.js';
+import { archiveService, type Dated, type Tables } from './tables.js';
+
+export type AuditRow = Dated<AuditEntry, 'at'>;
+
+/**
+ * `$1` is the service. The table has no column for it, so an entry about a refused event has the `letter_id` `SERVICE.`, and one about a consumer,
+ * schedule or timer has `SERVICE:TARGET`. Earlier releases do not list the latter.
+ */
+const ofItsLetters = `starts_with(letter_id, $1 || '.')`;
+const ofItsControls = `starts_with(letter_id, $1 || ':')`;
+const auditColumns = `id, $1::text as service, at, actor, action, event_id as "eventId", event_type as "eventType",
+  case when ${ofItsLetters} and letter_id <> $1 || '.' then letter_id else '' end as "letterId",
+  case when ${ofItsControls} then substr(letter_id, length($1) + 2) end as target`;
+
+type AuditColumns = Omit<AuditRow, 'target'> & { readonly target: string | null };
+const toAuditRow = ({ target, ...row }: AuditColumns): AuditRow => ({ ...row, ...(target !== null && { target }) });
+
+/** Actions of operators, newest first. */
+export const readAudit = async (database: Tables, limit: number, after: Cursor | undefined): Promise<AuditRow[]> => {
+  const ownsUnnamed = database.service === archiveService || !(await database.isShared());
+  const rows = await database.queryOptional<AuditColumns>({
+    text: `select ${auditColumns} from eventing.operations
+             where (($3 and letter_id is null) or ${ofItsLetters} or ${ofItsControls}) ${after ? 'and (at, id) < ($4, $5::uuid)' : ''}
+             order by at desc, id desc limit $2`,
+    values: [database.service, limit, ownsUnnamed, ...(after ? [after.time, after.key] : [])],
+  });
+  return rows.map(toAuditRow);
+};
+
+/** Actions of operators on these events and their dead letters, oldest first. */
+export const readAuditOf = async (database: Tables, eventIds: readonly string[]): Promise<AuditRow[]> => {
+  const rows = await database.queryOptional<AuditColumns>({
+    text: `select ${auditColumns} from eventing.operations
+             where event_id = any($2) and (${ofItsLetters} or (${ofItsControls} and action = 'accept-loss')) order by at, id`,
+    values: [database.service, eventIds],
+  });
+  return rows.map(toAuditRow);
+};
+
+/** Resolves with the ids of the entries. `tx`: the transaction of the action, if it has one. */
+export const recordActions = async (
+  database: Tables,
+  entries: readonly Omit<AuditRow, 'id' | 'service'>[],
+  tx: Queryable,
+): Promise<readonly string[]> => {
+  const rows = entries.map(({ target, ...entry }) => ({
+    ...entry,
+    id: uuid(),
+    letterId: target === undefined ? entry.letterId : storable(`${database.service}:${target}`),
+    eventId: storable(entry.eventId),
+    eventType: storable(entry.eventType),
+  }));
+  await tx.query({
+    text: `insert into eventing.operations (id, at, actor, action, letter_id, event_id, event_type)
+             select id, at, actor, action, "letterId", "eventId", "eventType"
+             from jsonb_to_recordset($1::jsonb) as row (id uuid, at timestamptz, actor text, action text,
+               "letterId" text, "eventId" text, "eventType" text)`,
+    values: [JSON.stringify(rows)],
+  });
+  return rows.map(({ id }) => id);
+};
+
+// The publisher of the event chose these texts. PostgreSQL rejects NUL, and JSON half of a surrogate pair.
+const storable = (text: string | null): string | null => text?.replaceAll(/[\p{Cc}\p{Cs}]/gu, '\uFFFD') ?? null;
