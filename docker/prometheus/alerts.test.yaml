@@ -36,6 +36,8 @@ tests:
       - { series: 'ordermill_problems{service="payment", code="broker_disconnected"}', values: '0x13 1x7' }
       - { series: 'ordermill_lost_events{consumer="payment", problem="events_lost"}', values: '0x10 2x10' }
       - { series: 'ordermill_lost_events{consumer="voucher", problem="events_lost"}', values: '0x20' }
+      - { series: 'ordermill_failing_events{consumer="voucher"}', values: '0x10 30x10' }
+      - { series: 'ordermill_failing_events{consumer="payment"}', values: '0x20' }
       - { series: 'ordermill_payment_cases{kind="refund"}', values: '0x5 1x15' }
       - { series: 'ordermill_payment_cases{kind="dispute"}', values: '0x10 1x10' }
       - { series: 'ordermill_payment_cases{kind="payment"}', values: '0x10 1x10' }
@@ -60,6 +62,7 @@ tests:
           - { labels: '{alertname="EventsUnrouted", service="order"}', value: 1 }
           - { labels: '{alertname="ServiceProblem", service="order"}', value: 1 }
           - { labels: '{alertname="EventsLost"}', value: 1 }
+          - { labels: '{alertname="HandlersFailing"}', value: 1 }
           - { labels: '{alertname="RefundsStopped"}', value: 1 }
           - { labels: '{alertname="DisputesOpen"}', value: 1 }
           - { labels: '{alertname="GoodsSentUnpaid"}', value: 1 }

@@ -105,6 +105,14 @@ groups:
           description: RabbitMQ lost events, or a database went back in time. Run `ordermill status`, which prints the remedy.
           runbook: docs/guides/operating/lost-events.md
 
+      - alert: HandlersFailing
+        expr: max by (consumer) (ordermill_failing_events) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: 'Events on which {{ $labels.consumer }} has been failing for five minutes: {{ $value }}'
+          description: They will be retried. Run `ordermill retries list` for their errors.
+          runbook: docs/guides/operating/dead-letters.md
+
       - alert: RefundsStopped
         expr: max(ordermill_payment_cases{kind="refund"}) > 0
         labels: { severity: critical }

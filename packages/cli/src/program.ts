@@ -4,6 +4,7 @@ import {
   addJourneyCommand,
   addLostEventCommands,
   addReplayCommands,
+  addRetryCommands,
   addSagaCommands,
   addScheduleCommands,
   addStatusCommand,
@@ -43,6 +44,7 @@ export const createProgram = (terminal: Terminal): Command => {
   addOrderCommands(program, session);
   addJourneyCommand(program, session);
   addDeadLetterCommands(program, session);
+  addRetryCommands(program, session);
   addLostEventCommands(program, session);
   addConsumerCommands(program, session);
   addScheduleCommands(program, session);

@@ -15,5 +15,7 @@ export { RabbitMqDeadLetters } from './rabbitmq/dead-letters.js';
 export { applyTopology, planTopology, type TopologyItem } from './rabbitmq/topology.js';
 export { mountGuarded } from './http/read-only.js';
 export { RedriveJobs } from './dead-letters/redrive-jobs.js';
+export { countFailingEvents } from './retries/failing-handlers.js';
+export { findRetries } from './retries/list.js';
 export { namespaceOf, openConsole, readFlags, usageOf } from './run.js';
 export { ServiceDatabase } from './database/service-database.js';

@@ -38,6 +38,7 @@ const createProgram = (terminal: cli.Terminal): Command => {
   cli.addStatusCommand(program, session);
   cli.addJourneyCommand(program, session);
   cli.addDeadLetterCommands(program, session);
+  cli.addRetryCommands(program, session);
   cli.addLostEventCommands(program, session);
   cli.addConsumerCommands(program, session);
   cli.addScheduleCommands(program, session);

@@ -7,6 +7,7 @@ import { createEmptyDatabase } from '@ordermill/eventing/testing';
 import { freePort } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';
+import { expectAllHandled } from '../src/shop/erasure-checks.js';
 import { eraseIn } from '../src/shop/erasure-sql.js';
 import { exportUser } from '../src/shop/user-data.js';
 import { openShopConsole, type ShopConsole } from './support.js';
@@ -128,6 +129,20 @@ describe('The console with the additions for the shop', () => {
     expect(failure).to.have.property('message', 'The database of payment is not configured.');
     await order.relay().catch(() => undefined); // by now the query of the export has failed too
     await order.close();
+  });
+
+  it('names the retry that blocks an erasure, and when it is due', async () => {
+    await pool.query(`
+      insert into eventing.event_log (id, type, schema_version, subject, time, data, metadata, service)
+        values ('sent', 'order.sent', 1, 'C-1', now(), '{}', '{"source": "/order"}', 'order');
+      insert into eventing.jobs (consumer, due, rounds, error, event_id, type, subject, body, envelope)
+        values ('voucher', '2099-01-02 03:04:05Z', 1, 'down', 'sent', 'order.sent', 'C-1', '', '{}')`);
+    const database = new ServiceDatabase('voucher', url);
+    const sources = { databases: [database], broker: undefined, letterStores: [], inboxMs: 86_400_000 };
+    const refusal = await expectAllHandled(['C-1'], sources).catch((error: Error) => error.message);
+    await database.close();
+    await pool.query(`delete from eventing.jobs; delete from eventing.event_log where id = 'sent'`);
+    expect(refusal).to.include('waits to retry them: order.sent of C-1. The last retry is due at 2099-01-02 03:04:05 UTC.');
   });
 
   it('erases the error of a redriven dead letter with its order', async () => {

@@ -1,8 +1,10 @@
 import type { JourneyEvent } from '@ordermill/contracts/library';
-import { matchesTopic } from '@ordermill/eventing/internal';
+import { groupBy, matchesTopic } from '@ordermill/eventing/internal';
 import { causalOrder, DomainError } from '@ordermill/kernel';
 import type { Application, Sources } from '../application.js';
 import { type DeadLetters, type DeadLetterSummary, readLetters, serviceOf, summaryOf } from '../dead-letters/dead-letters.js';
+import { findRetries } from '../retries/list.js';
+import type { Retry } from '../retries/stores.js';
 import { findFlow, type Flow, readEvents, type StoredEvent } from './flows.js';
 import { withErrors } from '../dead-letters/letter-errors.js';
 import type { AuditRow } from '../database/audit-log.js';
@@ -111,21 +113,43 @@ const readJourney = async (flow: Flow, { databases, letterStores, inboxMs }: Sou
     return databases.flatMap(({ service }) => [...names].filter((name) => serviceOf(name) === service));
   };
 
+  const journeyEvents = events.map((event) => ({
+    ...event,
+    internal: application.isInternal(event),
+    deliveries: recipientsOf(event).map((service) => deliveryOf(event, service)),
+  }));
+
   return {
     orderId: events[0]?.subject ?? flow.subjects[0],
     correlationId: flow.correlationId,
     order: application.orderIn(events),
-    events: events.map((event) => ({
-      ...event,
-      internal: application.isInternal(event),
-      deliveries: recipientsOf(event).map((service) => deliveryOf(event, service)),
-    })),
+    events: journeyEvents,
     timers,
     firedTimers: fired,
+    retries: await readRetriesOf(journeyEvents, reachable),
     deadLetters: letters,
     operations: audit.toSorted((a: AuditRow, b: AuditRow) => a.at.getTime() - b.at.getTime()),
     unavailable,
   };
+};
+
+/** A delivery is `unknown` while RabbitMQ cannot be read, but the database may still know its retry. */
+const readRetriesOf = async (
+  events: readonly { readonly id: string; readonly deliveries: readonly Delivery[] }[],
+  databases: readonly ServiceDatabase[],
+): Promise<readonly Retry[]> => {
+  const open = events.flatMap(({ id, deliveries }) =>
+    deliveries
+      .filter(({ status }) => status === 'waiting' || status === 'unknown')
+      .map(({ service }) => ({ consumer: service, id })),
+  );
+  const retries: Retry[] = [];
+  for (const [consumer, deliveries] of groupBy(open, (delivery) => delivery.consumer)) {
+    const database = databases.find(({ service }) => service === serviceOf(consumer));
+    const eventIds = deliveries.map(({ id }) => id);
+    if (database) retries.push(...(await findRetries(database, consumer, eventIds)));
+  }
+  return retries;
 };
 
 const readPart = async (flow: Flow, database: ServiceDatabase, letterStores: readonly DeadLetters[]): Promise<Part> => {

@@ -16,6 +16,7 @@ import { counted, readLossProblems } from '../lost-events/findings.js';
 import { withoutTable } from '../database/errors.js';
 import type { ServiceDatabase } from '../database/service-database.js';
 import { readInTime } from '../database/services.js';
+import { failingHandlers } from '../retries/failing-handlers.js';
 import { stalledQueues } from './stalled-queues.js';
 import { isJustSet } from '../consumers/timers.js';
 import { unknownService } from './unknown-service.js';
@@ -77,6 +78,7 @@ export const readProblems = async (
     })),
     ...(await readOnlyDatabase(database)),
     ...(await problemsOfConsumers(database, namespace)),
+    ...(await failingHandlers(database)),
     ...(await stalledQueues(database, checker)),
     ...(await readLossProblems(checker, database)),
     ...(broker ? [] : await hiddenBroker(database)),

@@ -15,6 +15,7 @@ export const useFakeApi = (): FakeApi =>
     cli.addScheduleCommands(program, session);
     cli.addTimerCommands(program, session);
     cli.addSagaCommands(program, session);
+    cli.addRetryCommands(program, session);
     cli.addLostEventCommands(program, session);
     cli.addReplayCommands(program, session);
     return cli.runProgram(program, args, terminal);

@@ -11,8 +11,8 @@ export type Service = Eventing<pg.PoolClient>;
 export interface Team {
   readonly namespace: string;
   readonly pool: pg.Pool;
-  /** Starts an instance of the service `billing`. */
-  readonly start: (declare: (eventing: Service) => void, broker?: string) => Promise<Service>;
+  /** Starts an instance of the service `billing`. With a `broker` of null, it uses the bus of this process. */
+  readonly start: (declare: (eventing: Service) => void, broker?: string | null) => Promise<Service>;
   readonly open: (options?: Partial<ConsoleOptions>) => Promise<TestConsole>;
   readonly inTransaction: (work: (tx: pg.PoolClient) => Promise<unknown>) => Promise<unknown>;
   readonly close: () => Promise<void>;
@@ -29,7 +29,13 @@ export const openTeam = async (): Promise<Team> => {
     namespace,
     pool,
     start: async (declare, broker = 'postgres') => {
-      const eventing = createEventing({ service: 'billing', namespace, database, broker, onError: () => undefined });
+      const eventing = createEventing({
+        service: 'billing',
+        namespace,
+        database,
+        ...(broker && { broker }),
+        onError: () => undefined,
+      });
       closing.push(() => eventing.stop());
       declare(eventing);
       await eventing.start();

@@ -4,6 +4,7 @@ import * as letters from '../library/console/dead-letters.js';
 import * as jobs from '../library/console/jobs.js';
 import * as journeys from '../library/console/journeys.js';
 import { lostEventOperations } from '../library/console/lost-events.js';
+import { retryOperations } from '../library/console/retries.js';
 import * as replays from '../library/console/replays.js';
 import * as sagas from '../library/console/sagas.js';
 import * as system from '../library/console/system.js';
@@ -47,6 +48,7 @@ export const operations: Readonly<Record<string, Operation>> = {
   ...consumers.consumerOperations,
   ...jobs.jobOperations,
   ...controls.controlOperations,
+  ...retryOperations,
   ...lostEventOperations,
   ...replays.consumerReplayOperations,
   ...sagas.sagaOperations,

@@ -6,6 +6,7 @@ export * from './console/jobs.js';
 export * from './console/journeys.js';
 export * from './console/lost-events.js';
 export * from './console/replays.js';
+export * from './console/retries.js';
 export * from './console/sagas.js';
 export * from './console/system.js';
 export * from './fields.js';

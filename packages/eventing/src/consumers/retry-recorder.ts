@@ -4,6 +4,7 @@ import type { Queryable } from '../core/database-client.js';
 import type { CloudEvent } from '../core/event.js';
 import type { Copy, CopyListener, Message } from '../core/ports.js';
 import { indexKeyOf } from '../postgres/sql.js';
+import { buildRetryError, deleteRetryErrors, type RetryError, storeRetryErrors } from './retry-errors.js';
 
 interface RetryRecorderOptions {
   readonly database: Queryable;
@@ -19,6 +20,7 @@ interface Change {
   readonly source: string;
   readonly id: string;
   readonly row: Row | undefined;
+  readonly error: RetryError | undefined;
   /** By the clock of `performance.now()`. */
   readonly at: number;
 }
@@ -35,6 +37,8 @@ interface Row {
 }
 
 const milliseconds = { maxWait: 1_000, late: 3_000 };
+/** An error is dropped if it cannot be written in this time, because its event may have been erased meanwhile. That also limits the memory for errors. */
+const maxErrorAgeMs = 10_000;
 const maxUnwritten = 50_000;
 const maxRowsPerWrite = 1_000;
 
@@ -50,6 +54,7 @@ export class RetryRecorder implements CopyListener {
   private lastWrite = Promise.resolve();
   private nextWrite: Promise<void> | undefined;
   private isFailing = false;
+  private areErrorsFailing = false;
   private isDrained = false;
 
   constructor(private readonly options: RetryRecorderOptions) {}
@@ -61,7 +66,9 @@ export class RetryRecorder implements CopyListener {
   /** Resolves when the row is written, or after a second. It does not wait at all while earlier rows are that late. */
   async onCopied(message: Message, copy: Copy): Promise<void> {
     const event = this.identify(message);
-    if (event) await this.record(event, this.buildRow(event, message, copy));
+    if (!event) return;
+    const error = copy.error !== undefined && this.lagMs < maxErrorAgeMs ? buildRetryError(event, copy.error) : undefined;
+    await this.record(event, this.buildRow(event, message, copy), error);
   }
 
   onHandled(message: Message): void {
@@ -112,8 +119,8 @@ export class RetryRecorder implements CopyListener {
     };
   }
 
-  private async record(event: CloudEvent, row: Row | undefined): Promise<void> {
-    const change = { source: indexKeyOf(event.source), id: indexKeyOf(event.id), row, at: performance.now() };
+  private async record(event: CloudEvent, row: Row | undefined, error?: RetryError): Promise<void> {
+    const change = { source: indexKeyOf(event.source), id: indexKeyOf(event.id), row, error, at: performance.now() };
     const key = keyOf(change);
     this.unwritten.delete(key);
     if (this.unwritten.size < maxUnwritten) this.unwritten.set(key, change);
@@ -142,6 +149,25 @@ export class RetryRecorder implements CopyListener {
     for (const change of changes) {
       const isStillNewest = this.unwritten.get(keyOf(change)) === change;
       if (isStillNewest) this.unwritten.delete(keyOf(change));
+    }
+    await this.writeErrors(changes);
+  }
+
+  /** Never rejects, and does not try again. The check for lost events needs only the rows, so they must not depend on the errors. */
+  private async writeErrors(changes: readonly Change[]): Promise<void> {
+    const { database, consumer, onError } = this.options;
+    const now = performance.now();
+    const errors = changes.flatMap(({ source, id, error, at }) => (error ? [{ source, id, ...error, ageMs: now - at }] : []));
+    const recent = errors.filter(({ ageMs }) => ageMs < maxErrorAgeMs);
+    const ended = changes.filter(({ row }) => row === undefined || row.kind === 'dead letter');
+    try {
+      await storeRetryErrors(database, consumer, recent);
+      await deleteRetryErrors(database, consumer, ended);
+      this.areErrorsFailing = false;
+    } catch (cause) {
+      const message = `The errors of ${consumer} cannot be stored in eventing.letter_errors, so the list of retries will lack them`;
+      if (!this.areErrorsFailing) onError(new Error(message, { cause }));
+      this.areErrorsFailing = true;
     }
   }
 }

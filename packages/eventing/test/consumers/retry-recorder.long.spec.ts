@@ -51,6 +51,43 @@ describe('The record of retries', () => {
     ]);
   });
 
+  const readErrors = async (): Promise<readonly string[]> => {
+    const { rows } = await services.pool.query<{ error: string }>('select error from eventing.letter_errors');
+    return rows.map(({ error }) => error);
+  };
+
+  it('keeps the error of an event only until it is handled or a dead letter', async () => {
+    const shop = await start([1_000]);
+    await services.publish(shop, ['a1', 'b2']);
+    await until(readErrors, (errors) => errors.includes('Error: The mail server is down'));
+    await services.effects(1);
+    await untilRows(1, `kind = 'dead letter'`);
+    await until(readErrors, (errors) => errors.length === 0);
+  });
+
+  it('stores no error if its write arrives after the event was erased', async () => {
+    const shop = await start([hourMs]);
+    await services.database.transaction(async (tx) => {
+      await tx.query('lock table eventing.retries');
+      await services.publish(shop, ['a1']);
+      await untilRetrying(1);
+      const { rows } = await services.pool.query<{ subject: string }>('select subject from eventing.event_log');
+      await until(async () => (await shop.erase({ subject: rows[0]?.subject ?? '' })).remaining === 0);
+    });
+    await untilRows(1);
+    await shop.stop();
+    expect(await readErrors()).to.deep.equal([]);
+  });
+
+  it('writes the rows, and reports once, if the errors cannot be stored', async () => {
+    const shop = await start([hourMs]);
+    await services.pool.query('alter table eventing.letter_errors add constraint refusal check (false)');
+    await services.publish(shop, ['a1', 'b1']);
+    await untilRows(2);
+    await shop.stop();
+    expect(services.errors.all.filter((error) => error.includes('cannot be stored'))).to.have.length(1);
+  });
+
   it('includes an event whose type only a newer replica knows', async () => {
     const shop = await start([10_000]);
     const event = { specversion: '1.0', id: 'a', source: '/shop', type: 'thing.renamed', subject: 'a', data: {} };

@@ -1,6 +1,7 @@
 import {
   boundTo,
   type DeadLetter,
+  findRetries,
   isDiscarded,
   readHandled,
   readLetters,
@@ -83,14 +84,25 @@ export const expectAllHandled = async (orderIds: readonly string[], { databases,
     for (const consumer of await database.consumerNames()) {
       const waiting = events
         .filter(({ type }) => [archiveService, ...recipientsOf(type), ...boundTo(type, behind)].includes(consumer))
-        .filter(({ id }) => !atRest.has(`${consumer} ${id}`) && !isDiscarded(id, consumer, audit.get(id) ?? []))
-        .map(({ type, subject }) => `${type} of ${subject}`);
-      if (waiting.length > 0)
-        throw blocked(
-          `The consumer "${consumer}" has not handled these events, or only just now: ${listOf(waiting)}. Try again in two minutes. If its handler was added after the events were published, replay them to that consumer.`,
-        );
+        .filter(({ id }) => !atRest.has(`${consumer} ${id}`) && !isDiscarded(id, consumer, audit.get(id) ?? []));
+      if (waiting.length > 0) throw blocked(await explainWaiting(database, consumer, waiting));
     }
   }
+};
+
+const explainWaiting = async (
+  database: ServiceDatabase,
+  consumer: string,
+  events: readonly { readonly id: string; readonly type: string; readonly subject: string }[],
+): Promise<string> => {
+  const describe = (some: typeof events): string => listOf(some.map(({ type, subject }) => `${type} of ${subject}`));
+  const eventIds = events.map(({ id }) => id);
+  const retries = await findRetries(database, consumer, eventIds);
+  if (retries.length === 0)
+    return `The consumer "${consumer}" has not handled these events, or only just now: ${describe(events)}. Try again in two minutes. If its handler was added after the events were published, replay them to that consumer.`;
+  const failed = events.filter(({ id }) => retries.some(({ eventId }) => eventId === id));
+  const lastDue = new Date(Math.max(...retries.map(({ due }) => due.getTime())));
+  return `The consumer "${consumer}" failed on these events, and waits to retry them: ${describe(failed)}. The last retry is due at ${lastDue.toISOString().slice(0, 19).replace('T', ' ')} UTC. Try again two minutes after they are handled. The list of retries has their errors.`;
 };
 
 /** The erasure reaches these events: they are in the database. */

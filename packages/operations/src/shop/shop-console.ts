@@ -3,7 +3,7 @@ import { anyApplication, type Extend, mountGuarded, type ServiceDatabase, type S
 import { type CrashTest, crashTestOperations, type SystemProblem, userOperations } from '@ordermill/contracts';
 import { DomainError } from '@ordermill/kernel';
 import { type AppMiddleware, mount } from '@ordermill/service-kit';
-import { measureLosses } from './loss-metrics.js';
+import { measureFailingEvents, measureLosses } from './event-metrics.js';
 import { measurePayments } from './payment-problems.js';
 import { shopApplication, shopNamespace } from './shop.js';
 import { eraseUser, exportUser } from './user-data.js';
@@ -33,6 +33,7 @@ const shopExtension =
       const refusal = await broker.checkPublishing(closing.signal);
       return refusal ? [{ service: orders.service, severity: 'error', ...refusal }] : [];
     };
+    measureFailingEvents(databases, closing.signal);
     const stopMeasuring = measurePayments(isShop ? databases : []);
     return {
       application: isShop ? shopApplication(databases, warnings, checkBroker) : anyApplication,

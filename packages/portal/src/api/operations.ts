@@ -27,6 +27,7 @@ import type {
   RefusedEventResponse,
   RelayResponse,
   ReplayResponse,
+  RetryResponse,
   SagaCount,
   SagaResponse,
   SagaSummary,
@@ -76,6 +77,7 @@ export const refusedEventsQuery = read<Answers<RefusedEventResponse>>('/api/ops/
 export const lostEventsQuery = read<LostEventList>('/api/ops/lost-events', { limit: '100' });
 export const timersQuery = (parameters: Parameters) =>
   read<AnswersPage<TimerResponse> & { readonly totals: readonly TimerTotals[] }>('/api/ops/timers', parameters);
+export const retriesQuery = (parameters: Parameters) => read<AnswersPage<RetryResponse>>('/api/ops/retries', parameters, 10_000);
 export const mostJobs = 100;
 /** Each request reads the consumer's whole backlog, so the page asks less often. */
 export const jobsQuery = (consumer: string, search: string | undefined) =>

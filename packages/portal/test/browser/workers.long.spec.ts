@@ -80,6 +80,28 @@ const loss = `
   console.log((await register.getSingleMetricAsString('ordermill_lost_events')).replaceAll('\\n', ';'));
   setInterval(() => accounts.check(), 500);`;
 
+/** Its handler has been failing for ten minutes. Prints the gauge. */
+const retry = `
+  import { createEventing } from '@ordermill/eventing';
+  import { fromPg } from '@ordermill/eventing/pg';
+  import { Operations } from '@ordermill/operations';
+  import { until } from '@ordermill/testbed';
+  import pg from 'pg';
+  import { register } from 'prom-client';
+
+  const pool = new pg.Pool({ connectionString: process.argv[1] });
+  const database = fromPg(pool);
+  const eventing = createEventing({ service: 'billing', database, broker: 'postgres', onError: () => undefined });
+  eventing
+    .consumer('receipts', { retry: { attempts: 1, delays: [3_600_000] } })
+    .on('receipt.requested', () => Promise.reject(new Error('The printer answered <b>503</b>')));
+  await eventing.start();
+  await database.transaction((tx) => eventing.publish(tx, { type: 'receipt.requested', subject: 'R-1', data: {} }));
+  const failEarlier = "update eventing.jobs set first_failed_at = now() - interval '10 minutes' where subject = 'R-1' and error is not null";
+  await until(async () => (await pool.query(failEarlier)).rowCount === 1);
+  new Operations({ databases: { billing: process.argv[1] }, broker: 'postgres', authenticate: () => undefined });
+  console.log(JSON.stringify(await register.getSingleMetricAsString('ordermill_failing_events')));`;
+
 describe('The console for workers of a team', () => {
   const children: ChildProcess[] = [];
   let url: string;
@@ -171,6 +193,25 @@ describe('The console for workers of a team', () => {
     await page.getByRole('dialog').getByText('publishes seat.release').waitFor();
     await page.getByRole('button', { name: 'Fail saga' }).click();
     await page.getByText('This saga is about to fail').waitFor();
+    expect(complaints).toEqual([]);
+  });
+
+  it('leads from a failing handler, and from the number in its queue, to the retry and its error', async () => {
+    const metrics = JSON.parse(await start('--input-type=module', '-e', retry, database)) as string;
+    expect(metrics).toContain('ordermill_failing_events{consumer="billing.receipts"} 1');
+    const { page, complaints } = await visit(url);
+    const row = page.getByRole('row', { name: /receipt.requested Error: The printer answered <b>503<\/b>/ });
+    await page.goto('/ops');
+    await page.getByRole('link', { name: 'Open retries' }).click();
+    await row.waitFor();
+    await judge(page, 'workers-retries');
+    await goTo(page, '/ops/queues', 'Queues');
+    await page
+      .getByRole('row', { name: /billing.receipts.waiting/ })
+      .getByRole('link', { name: '1' })
+      .click();
+    await row.getByRole('link', { name: 'R-1' }).click();
+    await page.getByText(/The retry is due in/).waitFor();
     expect(complaints).toEqual([]);
   });
 

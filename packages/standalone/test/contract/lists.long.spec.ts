@@ -132,6 +132,12 @@ describe('Lists', () => {
       ['failedBefore', 'yesterday'],
       ['failedAfter', '7'],
     ],
+    '/api/ops/retries': [
+      ...common.filter(([, value]) => value !== '101'),
+      ['limit', '10001'],
+      ['service', 'unknown'],
+      ['consumer', 'voucher.unknown'],
+    ],
     '/api/ops/audit': [...common, ['service', 'unknown']],
     '/api/ops/timers': [...common, ['service', 'unknown']],
   };

@@ -3,6 +3,7 @@ import type { Command } from 'commander';
 import type { Session } from '../client.js';
 import { firstLine, numberOf, numberText, printResult, tableOf, timeText, warnUnavailable } from '../terminal.js';
 import { actionTable, letterTable } from './dead-letters.js';
+import { retryTable } from './retries.js';
 import { timerTable } from './timers.js';
 
 interface JourneyOptions {
@@ -18,7 +19,7 @@ export const addJourneyCommand = (program: Command, connect: () => Session): voi
     )
     .summary('Show everything that happened to a subject, or in a flow.')
     .description(
-      'Show everything that happened to a subject: its events with the services that handled them, its timers, its dead letters and ' +
+      'Show everything that happened to a subject: its events with the services that handled them, its timers, retries and dead letters, and ' +
         'the actions of operators. Times in ms show how long after its creation each event was handled.',
     )
     .option('--data', 'also print the data of the events')
@@ -32,7 +33,7 @@ const showJourney = async (session: Session, order: string, { data }: JourneyOpt
 };
 
 const journeyLines = (journey: JourneyResponse, withData: boolean): readonly string[] => {
-  const { orderId, order, correlationId, events, timers, firedTimers = [], deadLetters, operations } = journey;
+  const { orderId, order, correlationId, events, timers, firedTimers = [], retries = [], deadLetters, operations } = journey;
   const summary = order ? `  ${order.userId}  ${order.amount} ${order.currency}  ${order.status}` : '';
   const isFlow = correlationId !== undefined && !order;
   const rows = events.map((event) => [
@@ -64,6 +65,7 @@ const journeyLines = (journey: JourneyResponse, withData: boolean): readonly str
     ...lines.flatMap((line, index) => (withData ? [line, ...indentedJson(events[index]?.data)] : [line])),
     ...section('Fired timers', fired.length, tableOf(['FIRED', 'CONSUMER', 'TYPE', 'KEY'], fired)),
     ...section('Timers', timers.length, timerTable(timers)),
+    ...section('Waiting retries', retries.length, retryTable(retries)),
     ...section('Dead letters', deadLetters.length, letterTable(deadLetters)),
     ...section('Actions of operators', operations.length, actionTable(operations)),
     ...section('Errors before a redrive', errors.length, tableOf(['REDRIVEN', 'DEAD LETTER', 'TYPE', 'ERROR'], errors)),

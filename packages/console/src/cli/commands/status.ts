@@ -154,6 +154,7 @@ const judge = (readings: Readings, programName: string): Status => {
 /** The API names no command, because it does not know which program will show its problems. */
 const adviseOn = ({ service, code }: SystemProblem, programName: string): string => {
   if (code === 'subjects_held') return ` See: ${programName} consumers held`;
+  if (code === 'handlers_failing') return ` To list them, run: ${programName} retries list --consumer ${service}`;
   if (code === 'events_lost') return ` To send them again, run: ${programName} lost-events resend --consumer ${service}`;
   if (code === 'log_behind')
     return ` If the data is gone for good, run: ${programName} lost-events accept --publisher ${service} --problem log_behind`;

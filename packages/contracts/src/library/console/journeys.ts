@@ -5,6 +5,7 @@ import { defineOperation, exampleIds } from '../operation.js';
 import { orderStatus } from '../order.js';
 import { currency, decimal, textLike, timestamp, userId } from '../values.js';
 import { deadLetterSummary } from './dead-letters.js';
+import { retryResponse } from './retries.js';
 import { auditEntry, timerResponse } from './system.js';
 
 export const deliveryStatus = z.enum(['handled', 'waiting', 'dead', 'discarded', 'forgotten', 'unknown']).meta({
@@ -47,6 +48,10 @@ export const journeyResponse = z.object({
   events: z.array(journeyEvent).meta({ description: 'Each event follows the one that caused it; otherwise sorted by time.' }),
   timers: z.array(timerResponse),
   firedTimers: z.array(firedTimer).optional().meta({ description: 'The last 100 of each service, oldest first.' }),
+  retries: z
+    .array(retryResponse)
+    .optional()
+    .meta({ description: 'The `waiting` deliveries that have failed, and will be retried.' }),
   deadLetters: z.array(deadLetterSummary),
   operations: z.array(auditEntry).meta({ description: 'Actions of operators on dead letters of these events.' }),
   unavailable: z.array(z.string()).default([]),
@@ -74,7 +79,7 @@ export const journeyOperations = {
     access: 'admin',
     summary: 'Get all events of an order or another subject, and their deliveries',
     description:
-      'Includes its timers, its dead letters and the actions of operators. `unavailable` names the services that could not be read.',
+      'Includes its timers, its retries, its dead letters and the actions of operators. `unavailable` names the services that could not be read.',
     params: z.object({ orderId: journeyIdParam }),
     responses: { 200: { description: 'The journey.', body: journeyResponse } },
     problems: ['order_not_found', 'invalid_id'],

@@ -26,9 +26,9 @@ export const chooseDestination = (outcome: Failed, retryDelays: readonly number[
 
 const describeCopy = (destination: Destination): Copy => {
   if (destination.type === 'dead-letter-queue') return { kind: 'dead letter' };
-  const { uncounted, delay } = destination.retry;
+  const { uncounted, delay, failure } = destination.retry;
   const kind = uncounted ? 'uncounted retry' : 'retry';
-  return destination.type === 'retry-queue' ? { kind, delay } : { kind };
+  return destination.type === 'retry-queue' ? { kind, delay, error: failure.error } : { kind, error: failure.error };
 };
 
 interface RetryPublisherOptions {

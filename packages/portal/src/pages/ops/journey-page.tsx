@@ -128,12 +128,20 @@ const Summary = ({ journey: { orderId, order, correlationId } }: { readonly jour
   );
 };
 
-/** Dead letters and timers: why the subject may not go on. */
-const Waiting = ({ journey: { deadLetters, timers, firedTimers = [] } }: { readonly journey: JourneyResponse }) => (
+/** Dead letters, retries and timers: why the subject may not go on. */
+const Waiting = ({ journey: { deadLetters, retries = [], timers, firedTimers = [] } }: { readonly journey: JourneyResponse }) => (
   <>
     {deadLetters.map(({ id, type, service, error }) => (
       <Notice key={id} color="red" title={`The ${namedServices(service)} could not handle ${type ?? 'a message'}`}>
         {error} <TextLink to={letterAddress(id)}>Open dead letter</TextLink>
+      </Notice>
+    ))}
+    {retries.map(({ consumer, eventId, type, due, error }) => (
+      <Notice key={`${consumer} ${eventId}`} color="yellow" title={`The ${namedServices(consumer)} failed on ${type}`}>
+        <Text size="sm" style={{ overflowWrap: 'anywhere' }}>
+          {error}
+        </Text>
+        The retry is due <RelativeTime value={due} />.
       </Notice>
     ))}
     {timers.length + firedTimers.length > 0 && (

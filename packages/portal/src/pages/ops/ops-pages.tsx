@@ -28,6 +28,7 @@ import { OverviewPage } from './overview-page.js';
 import { Notice } from './parts.js';
 import { ProjectionsPage } from './projections-page.js';
 import { QueuesPage } from './queues-page.js';
+import { RetriesPage } from './retries-page.js';
 import { SagaPage } from './saga-page.js';
 import { SagasPage } from './sagas-page.js';
 import { SchedulesPage } from './schedules-page.js';
@@ -48,6 +49,7 @@ const pages: readonly OpsPage[] = [
   { path: 'projections', text: 'Projections', group: 'Events', Page: ProjectionsPage },
   { path: 'queues', text: 'Queues', group: 'Queues and consumers', Page: QueuesPage },
   { path: 'consumers', text: 'Consumers', group: 'Queues and consumers', Page: ConsumersPage },
+  { path: 'retries', text: 'Retries', group: 'Queues and consumers', Page: RetriesPage },
   { path: 'lost-events', text: 'Lost events', group: 'Queues and consumers', Page: LostEventsPage },
   { path: 'timers', text: 'Timers', group: 'Timers and sagas', Page: TimersPage },
   { path: 'schedules', text: 'Schedules', group: 'Timers and sagas', Page: SchedulesPage },

@@ -133,6 +133,11 @@ const fromApi = ({ service, code, severity, message, orderId }: SystemProblem, {
     events_lost: { title: `The ${name} has missed events`, to: '/ops/lost-events', act: 'Open lost events' },
     log_behind: { title: `The database of the ${name} lacks events`, to: '/ops/lost-events', act: 'Open lost events' },
     events_unchecked: { title: `The ${name} is not checked for lost events` },
+    handlers_failing: {
+      title: `Handlers of the ${name} keep failing`,
+      to: `/ops/retries?consumer=${service}`,
+      act: 'Open retries',
+    },
     timers_late: { title: `A timer of the ${name} is late`, to: '/ops/timers', act: 'Open timers' },
     queue_stalled: { title: `The queue of the ${name} does not move`, to: '/ops/queues', act: 'Open queues' },
     slow_handler: { title: `A handler of the ${name} is slow` },

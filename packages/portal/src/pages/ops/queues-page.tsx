@@ -1,6 +1,7 @@
 import { Stack, Table, Text } from '@mantine/core';
 import type { QueueResponse, RelayResponse } from '@ordermill/contracts';
 import { useQuery } from '@tanstack/react-query';
+import type { ReactNode } from 'react';
 import { queuesQuery, relaysQuery } from '../../api/operations.js';
 import { PageHeader, Panel } from '../../components/page.js';
 import { StatusBadge } from '../../components/values.js';
@@ -61,7 +62,9 @@ const Queues = ({ queues, unavailable }: QueuesProps) => (
                 </Text>
               )}
             </Table.Th>
-            <Table.Td ta="right">{numeral(ready)}</Table.Td>
+            <Table.Td ta="right">
+              <Messages {...{ service, role, ready, inDatabase, postponed }} />
+            </Table.Td>
             <Table.Td ta="right">
               {role !== 'events' && '–'}
               {role === 'events' && paused && <StatusBadge badge={{ text: 'Paused', tone: 'waiting' }} />}
@@ -70,11 +73,7 @@ const Queues = ({ queues, unavailable }: QueuesProps) => (
                 (consumers > 0 ? consumers : <StatusBadge badge={noConsumerBadge(service, unavailable)} />)}
             </Table.Td>
             <Table.Td>
-              {role === 'dead letters' && ready > 0 ? (
-                <TextLink to={`/ops/dead-letters?consumer=${service}`}>dead letters</TextLink>
-              ) : (
-                role
-              )}
+              {role}
               {postponed > 0 && `, ${numeral(postponed)} postponed by a handler`}
             </Table.Td>
           </Table.Tr>
@@ -83,6 +82,15 @@ const Queues = ({ queues, unavailable }: QueuesProps) => (
     </Table>
   </Table.ScrollContainer>
 );
+
+/** The number of messages in a queue, as a link if they can be listed. RabbitMQ can only count the events in a consumer's own queue. */
+const Messages = ({ service, role, ready, inDatabase, postponed }: Omit<QueueResponse, 'queue' | 'consumers'>): ReactNode => {
+  const linkTo = (page: string): ReactNode => <TextLink to={`/ops/${page}?consumer=${service}`}>{numeral(ready)}</TextLink>;
+  if (ready === 0) return numeral(ready);
+  if (role === 'dead letters') return linkTo('dead-letters');
+  if (role === 'retry' && ready !== postponed) return linkTo('retries');
+  return inDatabase ? linkTo('consumers/jobs') : numeral(ready);
+};
 
 const Relays = ({ relays }: { readonly relays: readonly RelayResponse[] }) => (
   <Table verticalSpacing="xs">
