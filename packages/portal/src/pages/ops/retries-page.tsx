@@ -48,7 +48,7 @@ const Retries = ({ retries }: { readonly retries: readonly RetryResponse[] }): R
     <Rows label="Retries" head={['Event and last error', 'Consumer', 'Subject', 'Deliveries', 'Next delivery']}>
       {retries.map(({ consumer, eventId, type, subject, deliveries, due, error }, index) => (
         <Table.Tr key={`${index} ${eventId}`}>
-          <Table.Td w="45%" style={{ overflowWrap: 'anywhere' }}>
+          <Table.Td w="38%" style={{ overflowWrap: 'anywhere' }}>
             <strong>{type}</strong>
             <Text size="sm" lineClamp={4} title={error ?? undefined}>
               {error ?? 'The error is not stored. It is in the log of the service.'}
