@@ -1,10 +1,10 @@
 import type { SystemProblem } from '@ordermill/contracts/library';
 import { decodeEnvelope } from '@ordermill/eventing/internal';
 import type { AppMiddleware } from '@ordermill/http-kit';
-import type { DeadLetters } from './dead-letters/dead-letters.js';
-import type { Broker } from './queues/broker.js';
-import type { LossChecker } from './lost-events/loss-checker.js';
 import type { ServiceDatabase } from './database/service-database.js';
+import type { DeadLetters } from './dead-letters/dead-letters.js';
+import type { LossChecker } from './lost-events/loss-checker.js';
+import type { Broker } from './queues/broker.js';
 
 /** What the console reads. */
 export interface Sources {

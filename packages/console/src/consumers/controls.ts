@@ -12,12 +12,12 @@ import {
 } from '@ordermill/eventing/internal';
 import { DomainError } from '@ordermill/kernel';
 import type { Application } from '../application.js';
-import { serviceOf } from '../dead-letters/dead-letters.js';
-import { cancelStoredJob, isTracked, readJobs } from './jobs.js';
 import type { AuditRow } from '../database/audit-log.js';
 import { withoutTable } from '../database/errors.js';
 import type { ServiceDatabase } from '../database/service-database.js';
 import { findByName } from '../database/services.js';
+import { serviceOf } from '../dead-letters/dead-letters.js';
+import { cancelStoredJob, isTracked, readJobs } from './jobs.js';
 import { findTimer, hasFailed } from './timers.js';
 
 export const readSchedules = async (database: ServiceDatabase): Promise<readonly ScheduleResponse[]> => {

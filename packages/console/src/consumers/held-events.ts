@@ -1,9 +1,9 @@
 import type { ConsumerResponse } from '@ordermill/contracts/library';
 import { countHeld, discardRefusedEvent, listHeldSubjects, listRefusedEvents } from '@ordermill/eventing/internal';
 import { DomainError } from '@ordermill/kernel';
-import { type DeadLetter, uuidOf } from '../dead-letters/dead-letters.js';
 import { withoutTable } from '../database/errors.js';
 import type { ServiceDatabase } from '../database/service-database.js';
+import { type DeadLetter, uuidOf } from '../dead-letters/dead-letters.js';
 
 // Events wait in a database in two ways: behind a failed event of an ordered consumer, and behind an event that RabbitMQ refuses.
 

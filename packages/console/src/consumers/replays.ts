@@ -10,10 +10,10 @@ import {
   storeReplay,
 } from '@ordermill/eventing/internal';
 import { DomainError, invalidField } from '@ordermill/kernel';
-import { serviceOf } from '../dead-letters/dead-letters.js';
 import { withoutTable } from '../database/errors.js';
 import type { ServiceDatabase } from '../database/service-database.js';
 import { databasesOf, findByName, noAnswerFrom, readAll } from '../database/services.js';
+import { serviceOf } from '../dead-letters/dead-letters.js';
 
 const mostListed = 20;
 

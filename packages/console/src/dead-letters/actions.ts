@@ -12,6 +12,11 @@ import { crashKeysOf, discardHeldEvent, forgetTries, retryHeldEvent, UnreadableM
 import { DomainError, invalidField } from '@ordermill/kernel';
 import { validate as isUuid } from 'uuid';
 import { anyApplication, type Application } from '../application.js';
+import { findHeldLetter } from '../consumers/held-events.js';
+import type { AuditRow } from '../database/audit-log.js';
+import type { ServiceDatabase } from '../database/service-database.js';
+import { databasesOf, findByName } from '../database/services.js';
+import type { Cursor } from '../http/paging.js';
 import {
   type DeadLetter,
   type DeadLetters,
@@ -22,12 +27,7 @@ import {
   summaryOf,
   uuidOf,
 } from './dead-letters.js';
-import { findHeldLetter } from '../consumers/held-events.js';
 import { keepErrors } from './letter-errors.js';
-import type { AuditRow } from '../database/audit-log.js';
-import type { ServiceDatabase } from '../database/service-database.js';
-import type { Cursor } from '../http/paging.js';
-import { databasesOf, findByName } from '../database/services.js';
 
 export interface DeadLetterActionsOptions {
   readonly databases: readonly ServiceDatabase[];

@@ -1,10 +1,10 @@
 // A redrive deletes the dead letter, so the console keeps its error for the journey. Redrives and journeys also work without the table, which an
 // earlier schema lacks, and which a role may not have been granted after an update.
 import { extensionsOf } from '@ordermill/eventing/internal';
-import type { DeadLetter } from './dead-letters.js';
 import type { AuditRow } from '../database/audit-log.js';
 import { withoutAccess } from '../database/errors.js';
 import type { ServiceDatabase } from '../database/service-database.js';
+import type { DeadLetter } from './dead-letters.js';
 
 const longestError = 2_000;
 

@@ -1,5 +1,7 @@
 import { moveLettersToJobs, type Queryable, retryHeldEvent, senderHeaders } from '@ordermill/eventing/internal';
 import { DomainError } from '@ordermill/kernel';
+import { withoutTable } from '../database/errors.js';
+import type { ServiceDatabase } from '../database/service-database.js';
 import {
   ChosenLetters,
   type DeadLetter,
@@ -9,8 +11,6 @@ import {
   serviceOf,
   uuidOf,
 } from './dead-letters.js';
-import { withoutTable } from '../database/errors.js';
-import type { ServiceDatabase } from '../database/service-database.js';
 
 /** `id` is the UUID alone. */
 type Row = Omit<DeadLetter, 'service' | 'routingKey' | 'headers'> & {

@@ -2,16 +2,16 @@ import type { JourneyEvent } from '@ordermill/contracts/library';
 import { groupBy, matchesTopic } from '@ordermill/eventing/internal';
 import { causalOrder, DomainError } from '@ordermill/kernel';
 import type { Application, Sources } from '../application.js';
+import { type FiredTimer, readFiredTimers, readTimersOf, type Timer } from '../consumers/timers.js';
+import type { AuditRow } from '../database/audit-log.js';
+import type { KnownConsumer, ServiceDatabase } from '../database/service-database.js';
+import { noAnswerFrom } from '../database/services.js';
+import { isOfService } from '../database/tables.js';
 import { type DeadLetters, type DeadLetterSummary, readLetters, serviceOf, summaryOf } from '../dead-letters/dead-letters.js';
+import { withErrors } from '../dead-letters/letter-errors.js';
 import { findRetries } from '../retries/list.js';
 import type { Retry } from '../retries/stores.js';
 import { findFlow, type Flow, readEvents, type StoredEvent } from './flows.js';
-import { withErrors } from '../dead-letters/letter-errors.js';
-import type { AuditRow } from '../database/audit-log.js';
-import type { KnownConsumer, ServiceDatabase } from '../database/service-database.js';
-import { isOfService } from '../database/tables.js';
-import { noAnswerFrom } from '../database/services.js';
-import { type FiredTimer, readFiredTimers, readTimersOf, type Timer } from '../consumers/timers.js';
 
 type Delivery = Omit<JourneyEvent['deliveries'][number], 'handledAt'> & { readonly handledAt: Date | null };
 

@@ -3,9 +3,9 @@ import type { AcceptLossBody, AcceptLossResponse, ResendLostBody, ResendLostResp
 import { type EventKey, matchesTopic, messageOf, readEventKeys, storeReplaysOf } from '@ordermill/eventing/internal';
 import { DomainError } from '@ordermill/kernel';
 import { lacksRight } from '../database/errors.js';
-import { type Entry, keyOf } from './missing-events.js';
-import type { LossChecker } from './loss-checker.js';
 import { counted, type Finding, readFindings } from './findings.js';
+import type { LossChecker } from './loss-checker.js';
+import { type Entry, keyOf } from './missing-events.js';
 import { isRemembered, readSubscription } from './subscription.js';
 import { withState } from './verdict.js';
 import { keepUnhandled, searchTables } from './whereabouts.js';

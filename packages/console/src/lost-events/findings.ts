@@ -2,9 +2,11 @@
 import type { LostEvent, LostEventList, LostEventQuery, SystemProblem } from '@ordermill/contracts/library';
 import { groupBy, readEventKeys } from '@ordermill/eventing/internal';
 import { invalidField } from '@ordermill/kernel';
-import { serviceOf } from '../dead-letters/dead-letters.js';
 import type { ServiceDatabase } from '../database/service-database.js';
 import { findByName, readAll } from '../database/services.js';
+import { serviceOf } from '../dead-letters/dead-letters.js';
+import { listMissing } from './log-witnesses.js';
+import type { LossChecker } from './loss-checker.js';
 import {
   checksUntilLost,
   checksUntilWarning,
@@ -15,8 +17,6 @@ import {
   type MissingEvents,
 } from './missing-events.js';
 import type { MissingEventsStore } from './missing-events-store.js';
-import type { LossChecker } from './loss-checker.js';
-import { listMissing } from './log-witnesses.js';
 
 /** What is wrong between one consumer and one publisher. */
 export interface Finding {

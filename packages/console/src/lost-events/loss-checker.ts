@@ -1,13 +1,13 @@
 import { messageOf } from '@ordermill/eventing/internal';
+import type { ServiceDatabase } from '../database/service-database.js';
 import type { Broker } from '../queues/broker.js';
 import { InProcessBroker } from '../queues/in-process.js';
 import { RabbitMqBroker } from '../rabbitmq/broker.js';
-import type { ServiceDatabase } from '../database/service-database.js';
-import type { MissingEvents } from './missing-events.js';
-import { MissingEventsStore } from './missing-events-store.js';
 import { Comparison } from './comparison.js';
 import { ConsumerView } from './consumer-view.js';
 import { checkWitnesses, listMissing, type PermanentLog, readPermanentLog } from './log-witnesses.js';
+import type { MissingEvents } from './missing-events.js';
+import { MissingEventsStore } from './missing-events-store.js';
 import { type Publisher, reaches, readPublisher, readSubscription } from './subscription.js';
 
 interface LossCheckerOptions {

@@ -1,8 +1,8 @@
 import type { InProcessEventBus } from '@ordermill/eventing/event-sourcing';
 import type { Queryable } from '@ordermill/eventing/internal';
 import { type DeadLetter, type LetterOutcome, type LetterSelection, uuidOf } from '../dead-letters/dead-letters.js';
-import type { Broker, QueueStatus } from './broker.js';
 import { StoredDeadLetters } from '../dead-letters/stored-letters.js';
+import type { Broker, QueueStatus } from './broker.js';
 
 export interface InProcessBrokerOptions {
   readonly bus: InProcessEventBus;

@@ -1,10 +1,10 @@
 // The work of a consumer can wait in two places: on the broker, and in the tables of its service. This file shows both as one list of queues.
 import type { QueueResponse } from '@ordermill/contracts/library';
 import { namesOf } from '@ordermill/eventing/internal';
-import type { Broker, QueueStatus } from './broker.js';
-import { InProcessBroker } from './in-process.js';
 import type { KnownConsumer, ServiceDatabase } from '../database/service-database.js';
 import { noAnswerFrom, readInTime } from '../database/services.js';
+import type { Broker, QueueStatus } from './broker.js';
+import { InProcessBroker } from './in-process.js';
 import { readStoredQueues, type StoredQueue } from './stored-queues.js';
 
 type Queue = Omit<QueueResponse, 'service'>;

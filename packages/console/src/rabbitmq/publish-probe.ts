@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { withDeadline } from '@ordermill/eventing/internal';
 import type { Problem } from '@ordermill/eventing';
+import { withDeadline } from '@ordermill/eventing/internal';
 import { isError } from '@ordermill/kernel';
 import type { ChannelModel } from 'amqplib';
 import { withConnection } from './connection.js';

@@ -11,14 +11,14 @@ import {
   readReportedProblems,
 } from '@ordermill/eventing/internal';
 import type { Application, Sources } from '../application.js';
-import type { LossChecker } from '../lost-events/loss-checker.js';
-import { counted, readLossProblems } from '../lost-events/findings.js';
+import { isJustSet } from '../consumers/timers.js';
 import { withoutTable } from '../database/errors.js';
 import type { ServiceDatabase } from '../database/service-database.js';
 import { readInTime } from '../database/services.js';
+import { counted, readLossProblems } from '../lost-events/findings.js';
+import type { LossChecker } from '../lost-events/loss-checker.js';
 import { failingHandlers } from '../retries/failing-handlers.js';
 import { stalledQueues } from './stalled-queues.js';
-import { isJustSet } from '../consumers/timers.js';
 import { unknownService } from './unknown-service.js';
 
 interface ProblemSources extends Pick<Sources, 'broker'> {

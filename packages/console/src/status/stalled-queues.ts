@@ -1,9 +1,9 @@
 import type { SystemProblem } from '@ordermill/contracts/library';
 import { countQueues } from '@ordermill/eventing/internal';
-import type { LossChecker } from '../lost-events/loss-checker.js';
-import { holdsOldEvent } from '../lost-events/findings.js';
-import type { ServiceDatabase } from '../database/service-database.js';
 import { isJustSet } from '../consumers/timers.js';
+import type { ServiceDatabase } from '../database/service-database.js';
+import { holdsOldEvent } from '../lost-events/findings.js';
+import type { LossChecker } from '../lost-events/loss-checker.js';
 
 /** A consumer that has been running for a minute, and has had no reason to hold back its work. */
 interface ActiveConsumer {

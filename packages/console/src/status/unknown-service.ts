@@ -1,8 +1,8 @@
 import type { SystemProblem } from '@ordermill/contracts/library';
 import { messageOf } from '@ordermill/eventing/internal';
-import type { Broker } from '../queues/broker.js';
 import type { ServiceDatabase } from '../database/service-database.js';
 import { isOfService } from '../database/tables.js';
+import type { Broker } from '../queues/broker.js';
 
 /** The log and the inbox have no index on the service, so only their newest rows are searched. */
 const mostSearched = 10_000;
