@@ -58,6 +58,19 @@ export const findHeldLetter = async (
   return row && { ...row, id, service: consumer, reason: 'unknown', stack: '', failedAt: row.firstFailedAt };
 };
 
+/** The UUIDs of those letters whose events hold back a subject of an ordered consumer. */
+export const findHoldingLetters = async (
+  database: ServiceDatabase,
+  consumer: string,
+  letters: readonly DeadLetter[],
+): Promise<readonly string[]> => {
+  const rows = await database.queryOptional<{ id: string }>({
+    text: 'select letter_id as id from eventing.held_subjects where consumer = $1 and letter_id = any($2) and error is not null',
+    values: [consumer, letters.map(uuidOf)],
+  });
+  return rows.map(({ id }) => id);
+};
+
 type RefusedEvent = Omit<Awaited<ReturnType<typeof listRefusedEvents>>[number], 'id' | 'nextAttemptAt'> & {
   readonly service: string;
   readonly eventId: string;
@@ -73,10 +86,10 @@ export const readRefusedEvents = async (database: ServiceDatabase, limit = 1_000
 export const discardRefused = async (database: ServiceDatabase, eventId: string, actor: string): Promise<void> => {
   const { service } = database;
   const event = (await readRefusedEvents(database)).find((each) => each.eventId === eventId);
-  if (event)
-    await database.record([
-      { at: new Date(), actor, action: 'discard', letterId: `${service}.`, eventId, eventType: event.type },
-    ]);
-  if (!event || !(await discardRefusedEvent(database, service, eventId)))
-    throw new DomainError('not-found', 'refused_event_not_found', `${service} has no refused event with this id.`);
+  const notFound = new DomainError('not-found', 'refused_event_not_found', `${service} has no refused event with this id.`);
+  if (!event) throw notFound;
+  // A refused event has no dead letter. audit-log.ts explains this `letterId`.
+  await database.record([{ at: new Date(), actor, action: 'discard', letterId: `${service}.`, eventId, eventType: event.type }]);
+  const isDiscarded = await discardRefusedEvent(database, service, eventId);
+  if (!isDiscarded) throw notFound;
 };

@@ -8,45 +8,34 @@ import type {
   RedriveManyResponse,
   RedriveOneBody,
 } from '@ordermill/contracts/library';
-import { crashKeysOf, discardHeldEvent, forgetTries, retryHeldEvent, UnreadableMessage } from '@ordermill/eventing/internal';
-import { DomainError, invalidField } from '@ordermill/kernel';
-import { validate as isUuid } from 'uuid';
+import { crashKeysOf, discardHeldEvent, forgetTries, retryHeldEvent } from '@ordermill/eventing/internal';
+import { DomainError } from '@ordermill/kernel';
 import { anyApplication, type Application } from '../application.js';
-import { findHeldLetter } from '../consumers/held-events.js';
-import type { AuditRow } from '../database/audit-log.js';
+import { findHeldLetter, findHoldingLetters } from '../consumers/held-events.js';
 import type { ServiceDatabase } from '../database/service-database.js';
-import { databasesOf, findByName } from '../database/services.js';
 import type { Cursor } from '../http/paging.js';
+import { buildMatcher, causeOf, type Conditions } from './conditions.js';
 import {
   type DeadLetter,
   type DeadLetters,
   type DeadLetterSummary,
-  type LetterOutcome,
   type LetterSelection,
-  serviceOf,
   summaryOf,
   uuidOf,
 } from './dead-letters.js';
+import { checkEdit, encodeEdited } from './edits.js';
 import { keepErrors } from './letter-errors.js';
+import { letterNotFound, type Owner, resolveLetterId, selectOwners } from './owners.js';
 
 export interface DeadLetterActionsOptions {
   readonly databases: readonly ServiceDatabase[];
   readonly letterStores: readonly DeadLetters[];
   readonly application?: Application;
-  /** Older letters need `force`: their services may have deleted the record that an event was handled. */
+  /** Redriving an older letter needs `force`, because its service may have deleted the record that the event was handled. */
   readonly redriveWindowMs: number;
 }
 
-/** A consumer, and the database of its service. */
-interface Place {
-  readonly database: ServiceDatabase;
-  readonly consumer: string;
-}
-
-type Conditions = Omit<DeadLetterConditions, 'service'>;
-type EventBody = Readonly<Record<string, unknown>>;
-
-/** What a redrive finds and does. */
+/** Lets a redrive job count what each of its batches reads and sends. */
 interface Observer {
   /** Called with every letter of the services, also with those that do not match. */
   readonly onLetter?: ((letter: DeadLetter) => void) | undefined;
@@ -54,21 +43,27 @@ interface Observer {
   readonly onChosen?: ((letters: readonly DeadLetter[]) => void) | undefined;
 }
 
+interface ReadFailure {
+  readonly consumer: string;
+  readonly error: unknown;
+}
+
 /** Lists, redrives and discards dead letters. Each action is stored in the audit log of the service before it happens. */
 export class DeadLetterActions {
   constructor(private readonly options: DeadLetterActionsOptions) {}
 
-  /** The newest letters after a place: one more than `limit`, if there are more. */
+  /** The newest letters after the cursor. If there is a next page, the result has one letter more than `limit`. */
   async list({ service, limit, ...conditions }: DeadLetterListQuery, after: Cursor | undefined) {
-    let newest: DeadLetterSummary[] = [];
-    const trim = (): void => void (newest = newest.toSorted(newestFirst).slice(0, limit + 1));
+    const keepNewest = (all: readonly DeadLetterSummary[]): DeadLetterSummary[] => all.toSorted(newestFirst).slice(0, limit + 1);
+    let letters: DeadLetterSummary[] = [];
     const unavailable = await this.read(service, conditions, (letter) => {
-      if (after && newestFirst({ failedAt: after.time, id: after.key }, letter) >= 0) return;
-      newest.push(summaryOf(letter));
-      if (newest.length > 2 * limit + 100) trim();
+      const isOnEarlierPage = after !== undefined && newestFirst({ failedAt: after.time, id: after.key }, letter) >= 0;
+      if (isOnEarlierPage) return;
+      letters.push(summaryOf(letter));
+      // A queue can be very long, so the list is cut while it is being read.
+      if (letters.length > 2 * limit + 100) letters = keepNewest(letters);
     });
-    trim();
-    return { letters: newest, unavailable };
+    return { letters: keepNewest(letters), unavailable };
   }
 
   /** Letters with the same cause, the largest group first. */
@@ -85,169 +80,145 @@ export class DeadLetterActions {
     return { data: [...groups.values()].toSorted((a, b) => b.count - a.count), unavailable };
   }
 
+  /** A store that cannot be read matters only if no other store has the letter. */
   async find(given: string): Promise<DeadLetter> {
-    const { database, consumer, id } = await this.placeOf(given);
+    const { owner, id } = await resolveLetterId(this.options.databases, given);
     let found: DeadLetter | undefined;
     const failures: unknown[] = [];
     for (const store of this.options.letterStores) {
-      const reading = store.read(consumer, (letter) => {
-        if (letter.id === id) found = letter;
-      });
-      await reading.catch((error: unknown) => failures.push(error));
+      try {
+        await store.read(owner.consumer, (letter) => {
+          if (letter.id === id) found = letter;
+        });
+      } catch (error) {
+        failures.push(error);
+      }
       if (found) return found;
     }
     if (failures.length > 0) throw failures.at(-1);
-    return heldLetter({ database, consumer }, id);
+    return getHeldLetter(owner, id);
   }
 
   /** Throws `invalid_event` for a body that the service cannot read, and `source_reserved` for a changed identity. */
   async redrive(given: string, { body, force }: RedriveOneBody, actor: string): Promise<void> {
-    const { id, ...place } = await this.placeOf(given);
+    const { databases, letterStores, application = anyApplication } = this.options;
+    const { owner, id } = await resolveLetterId(databases, given);
     const edited = body && encodeEdited(body);
     const beforehand = async (letters: readonly DeadLetter[]): Promise<void> => {
-      if (edited) for (const letter of letters) await this.checkEdit(place, letter, edited);
+      if (edited) for (const letter of letters) await checkEdit(application, owner, letter, edited);
       if (!force && letters.some((letter) => this.isTooOld(letter))) throw windowPassed();
-      await prepare(place, letters, edited ? 'edit' : 'redrive', actor);
+      await prepareAction(owner, letters, edited ? 'edit' : 'redrive', actor);
     };
-    const matches = (letter: DeadLetter): boolean => letter.id === id;
-    if (await this.inAnyStore((store) => store.redrive(place.consumer, { matches, limit: 1, beforehand }, edited))) return;
-    const held = await heldLetter(place, id);
+    for (const store of letterStores) {
+      const { done } = await store.redrive(
+        owner.consumer,
+        { matches: (letter) => letter.id === id, limit: 1, beforehand },
+        edited,
+      );
+      if (done > 0) return;
+    }
+    const held = await getHeldLetter(owner, id);
     await beforehand([held]);
-    await retryHeldEvent(place.database, place.consumer, uuidOf(held), edited);
+    await retryHeldEvent(owner.database, owner.consumer, uuidOf(held), edited);
   }
 
   async discard(given: string, actor: string): Promise<void> {
-    const { id, ...place } = await this.placeOf(given);
-    const beforehand = (letters: readonly DeadLetter[]): Promise<void> => prepare(place, letters, 'discard', actor);
-    const matches = (letter: DeadLetter): boolean => letter.id === id;
-    if (await this.inAnyStore((store) => store.discard(place.consumer, { matches, limit: 1, beforehand }))) return;
-    await beforehand([await heldLetter(place, id)]);
+    const { owner, id } = await resolveLetterId(this.options.databases, given);
+    const beforehand = (letters: readonly DeadLetter[]): Promise<void> => prepareAction(owner, letters, 'discard', actor);
+    for (const store of this.options.letterStores) {
+      const { done } = await store.discard(owner.consumer, { matches: (letter) => letter.id === id, limit: 1, beforehand });
+      if (done > 0) return;
+    }
+    // No store has the letter, so the part in the database is all that there is to do.
+    await prepareAction(owner, [await getHeldLetter(owner, id)], 'discard', actor);
   }
 
   /** Sends at most as many letters as the rate allows in one second, and resolves when the rate allows more. */
   async redriveMany(body: RedriveManyBody, actor: string, { onLetter, onChosen }: Observer = {}): Promise<RedriveManyResponse> {
     const { service, limit, dryRun, force, ratePerSecond = Infinity, ...conditions } = body;
-    const began = performance.now();
-    const matches = matcherOf(conditions);
+    const startedAt = performance.now();
+    const meetsConditions = buildMatcher(conditions);
     let tooOld = 0;
-    const outcome = await this.act('redrive', await this.placesOf(service, conditions.consumer), {
-      limit: dryRun ? 0 : Math.min(limit, Math.max(1, Math.floor(ratePerSecond))),
-      actor,
-      onChosen,
-      matches: (letter) => {
-        onLetter?.(letter);
-        if (!matches(letter)) return false;
-        if (force || !this.isTooOld(letter)) return true;
-        tooOld += 1;
-        return false;
-      },
-    });
-    const { matched, done: redriven, ...failed } = outcome;
-    await sleep(Math.max(0, (redriven / ratePerSecond) * 1_000 - (performance.now() - began)));
-    return { matched, redriven, remaining: matched - redriven, tooOld, ...failed };
+    const chooseAndCount = (letter: DeadLetter): boolean => {
+      onLetter?.(letter);
+      if (!meetsConditions(letter)) return false;
+      if (force || !this.isTooOld(letter)) return true;
+      tooOld += 1;
+      return false;
+    };
+    const owners = await selectOwners(this.options.databases, { service, consumer: conditions.consumer });
+    const batchSize = Math.min(limit, Math.max(1, Math.floor(ratePerSecond)));
+    const selection = { matches: chooseAndCount, limit: dryRun ? 0 : batchSize, actor, onChosen };
+    const { matched, done, unavailable, refused } = await this.actOnMany('redrive', owners, selection);
+
+    const msAtThisRate = (done / ratePerSecond) * 1_000;
+    await sleep(Math.max(0, msAtThisRate - (performance.now() - startedAt)));
+    return { matched, redriven: done, remaining: matched - done, tooOld, unavailable, refused };
   }
 
   async discardMany({ service, limit, dryRun, ...conditions }: DiscardManyBody, actor: string): Promise<DiscardManyResponse> {
-    const matches = matcherOf(conditions);
-    const places = await this.placesOf(service, conditions.consumer);
-    const { matched, done, ...failed } = await this.act('discard', places, { limit: dryRun ? 0 : limit, actor, matches });
-    return { matched, discarded: done, remaining: matched - done, ...failed };
+    const selection = { matches: buildMatcher(conditions), limit: dryRun ? 0 : limit, actor };
+    const owners = await selectOwners(this.options.databases, { service, consumer: conditions.consumer });
+    const { matched, done, unavailable, refused } = await this.actOnMany('discard', owners, selection);
+    return { matched, discarded: done, remaining: matched - done, unavailable, refused };
   }
 
-  /** Visits the matching letters of all services, or of one, and resolves with the services that could not be read. */
+  /** Visits the matching letters of all services, or of one. Resolves with the consumers that could not be read, and rejects if nothing could. */
   async read(service: string | undefined, conditions: Conditions, visit: (letter: DeadLetter) => void): Promise<string[]> {
-    const matches = matcherOf(conditions);
-    const places = await this.placesOf(service, conditions.consumer);
-    const visitMatching = (letter: DeadLetter): void => {
-      if (matches(letter)) visit(letter);
+    const matches = buildMatcher(conditions);
+    const owners = await selectOwners(this.options.databases, { service, consumer: conditions.consumer });
+    const readStore = async (store: DeadLetters, consumer: string): Promise<ReadFailure | undefined> => {
+      try {
+        await store.read(consumer, (letter) => {
+          if (matches(letter)) visit(letter);
+        });
+        return undefined;
+      } catch (error) {
+        return { consumer, error };
+      }
     };
-    const reads = places.flatMap(({ consumer }) =>
-      this.options.letterStores.map((store) => ({ consumer, done: store.read(consumer, visitMatching) })),
-    );
-    const results = await Promise.allSettled(reads.map(({ done }) => done));
-    if (results.every(({ status }) => status === 'rejected')) await reads.at(-1)?.done;
-    // The list of unavailable services cannot say why.
-    for (const result of results)
-      if (result.status === 'rejected' && result.reason instanceof DomainError && result.reason.code === 'dead_letters_limited')
-        throw result.reason;
-    return [...new Set(reads.flatMap(({ consumer }, index) => (results[index]?.status === 'rejected' ? [consumer] : [])))];
+    const reads = owners.flatMap(({ consumer }) => this.options.letterStores.map((store) => readStore(store, consumer)));
+    const failures = (await Promise.all(reads)).filter((failure) => failure !== undefined);
+    if (failures.length > 0 && failures.length === reads.length) throw failures.at(-1)?.error;
+    // This error tells the operator what to do, which a name in the list of unavailable consumers would not.
+    const limited = failures.find(({ error }) => error instanceof DomainError && error.code === 'dead_letters_limited');
+    if (limited) throw limited.error;
+    return [...new Set(failures.map(({ consumer }) => consumer))];
   }
 
-  /** Acts in one store after the other, until one has the letter. */
-  private async inAnyStore(act: (store: DeadLetters) => Promise<LetterOutcome>): Promise<boolean> {
-    for (const store of this.options.letterStores) if ((await act(store)).done > 0) return true;
-    return false;
-  }
-
-  /** The consumers that the conditions `service` and `consumer` select. Throws `invalid_request` for an unknown name. */
-  private async placesOf(
-    service: string | undefined,
-    only = service?.includes('.') ? service : undefined,
-  ): Promise<readonly Place[]> {
-    const name = service ?? only;
-    const read = databasesOf(this.options.databases, name && serviceOf(name)).map(async (database) =>
-      (await database.consumerNames()).map((consumer) => ({ database, consumer })),
-    );
-    const places = (await Promise.all(read)).flat();
-    if (only === undefined) return places;
-    const found = findByName(places, only, ({ consumer }) => consumer);
-    if (found) return [found];
-    // Only its database can say that a consumer does not exist, so this rejects while the database is down.
-    await places[0]?.database.consumers();
-    throw invalidField('consumer', `must be one of ${places.map(({ consumer }) => consumer).join(', ')}`);
-  }
-
-  /** Acts on one service after the other, because the limit is for all services together. */
-  private async act(
+  /** Acts on one consumer after the other, because the limit is for all consumers together. */
+  private async actOnMany(
     action: 'redrive' | 'discard',
-    places: readonly Place[],
-    selection: Pick<LetterSelection, 'matches' | 'limit'> & Observer & { readonly actor: string },
+    owners: readonly Owner[],
+    { matches, limit, actor, onChosen }: Pick<LetterSelection, 'matches' | 'limit'> & Observer & { readonly actor: string },
   ) {
-    const { actor, matches, onChosen } = selection;
     const total = { matched: 0, done: 0, unavailable: [] as string[], refused: [] as RedriveManyResponse['refused'] };
-    let failure: DomainError | undefined;
-    for (const place of places) {
+    let lastFailure: DomainError | undefined;
+    for (const owner of owners) {
+      const { consumer } = owner;
       const beforehand = async (letters: readonly DeadLetter[]): Promise<void> => {
-        await prepare(place, letters, action, actor);
+        await prepareAction(owner, letters, action, actor);
         onChosen?.(letters);
       };
-      for (const store of this.options.letterStores)
+      for (const store of this.options.letterStores) {
+        const selection = { matches, limit: limit - total.done, beforehand };
         try {
-          const limit = selection.limit - total.done;
-          const { matched, done } = await store[action](place.consumer, { matches, limit, beforehand });
-          total.matched += matched;
-          total.done += done;
+          const outcome =
+            action === 'redrive' ? await store.redrive(consumer, selection) : await store.discard(consumer, selection);
+          total.matched += outcome.matched;
+          total.done += outcome.done;
         } catch (error) {
-          // A redrive job waits for a consumer that refuses. That cannot help an invalid request.
+          // A redrive job keeps retrying a consumer that is listed as refused or unavailable, which would not help an invalid request.
           if (!(error instanceof DomainError) || error.kind === 'invalid') throw error;
-          const { kind, code, message: detail } = (failure = error);
-          if (kind !== 'unavailable') total.refused.push({ service: place.consumer, code, detail });
-          else if (!total.unavailable.includes(place.consumer)) total.unavailable.push(place.consumer);
+          lastFailure = error;
+          if (error.kind !== 'unavailable') total.refused.push({ service: consumer, code: error.code, detail: error.message });
+          else if (!total.unavailable.includes(consumer)) total.unavailable.push(consumer);
         }
+      }
     }
-    if (failure && total.matched === 0 && (places.length === 1 || total.unavailable.length === places.length)) throw failure;
+    const hasAllFailed = owners.length === 1 || total.unavailable.length === owners.length;
+    if (lastFailure && hasAllFailed && total.matched === 0) throw lastFailure;
     return total;
-  }
-
-  /** Reads an id in any letter case. */
-  private async placeOf(id: string): Promise<Place & { readonly id: string }> {
-    const [place] = await this.placesOf(undefined, id.slice(0, id.lastIndexOf('.'))).catch((error: unknown) => {
-      if (error instanceof DomainError && error.kind === 'invalid') return [];
-      throw error;
-    });
-    if (!place) throw letterNotFound();
-    return { ...place, id: `${place.consumer}.${uuidOf({ id }).toLowerCase()}` };
-  }
-
-  private async checkEdit({ database, consumer }: Place, letter: DeadLetter, edited: Uint8Array): Promise<void> {
-    const recorded = (await database.consumers()).find((each) => each.consumer === consumer);
-    // Only the consumer of another exchange knows its format.
-    if (recorded && recorded.exchange !== null) return;
-    try {
-      (this.options.application ?? anyApplication).checkEdit(consumer, letter.body, edited, recorded?.patterns);
-    } catch (error) {
-      throw error instanceof UnreadableMessage ? invalidEvent(error.message) : error;
-    }
   }
 
   private isTooOld({ failedAt }: DeadLetter): boolean {
@@ -259,34 +230,14 @@ const newGroup = ({ service, type, reason, error, failedAt }: DeadLetter) => {
   return { service, type, reason, error, count: 0, firstFailedAt: failedAt, lastFailedAt: failedAt };
 };
 
-/** An error without quoted values and words that contain digits, such as ids, so that the same cause has the same text. */
-const causeOf = (error: string): string =>
-  error.replaceAll(/"[^"]*"|'[^']*'/g, '#').replaceAll(/[\w-]+/g, (word) => (/\d/.test(word) ? '#' : word));
-
 const newestFirst = (a: Pick<DeadLetter, 'failedAt' | 'id'>, b: Pick<DeadLetter, 'failedAt' | 'id'>): number =>
   b.failedAt.getTime() - a.failedAt.getTime() || Number(a.id < b.id) - Number(a.id > b.id);
 
-const matcherOf = ({ type, subject, reason, error, cause, text, failedBefore, failedAfter }: Conditions) => {
-  const group = cause === undefined ? undefined : causeOf(cause);
-  const [before, after] = [failedBefore, failedAfter].map((time) => (time === undefined ? undefined : new Date(time)));
-  const contains = (whole: string, part: string | undefined): boolean =>
-    part === undefined || whole.toLowerCase().includes(part.toLowerCase());
-  return (letter: DeadLetter): boolean =>
-    (type === undefined || letter.type === type) &&
-    (subject === undefined || letter.subject === subject || (isUuid(subject) && letter.subject === subject.toLowerCase())) &&
-    (reason === undefined || letter.reason === reason) &&
-    (before === undefined || letter.failedAt < before) &&
-    (after === undefined || letter.failedAt >= after) &&
-    contains(letter.error, error) &&
-    (group === undefined || causeOf(letter.error) === group) &&
-    (text === undefined || contains(Buffer.from(letter.body).toString(), text));
-};
-
-/** The part of an action that happens in the database. It comes first: after a crash, the letters are still there to repeat it. */
-const prepare = async (
-  { database, consumer }: Place,
+/** Does the part of an action that happens in the database. That part comes first, so after a crash the letters are still there for a second try. */
+const prepareAction = async (
+  { database, consumer }: Owner,
   letters: readonly DeadLetter[],
-  action: AuditRow['action'],
+  action: 'redrive' | 'edit' | 'discard',
   actor: string,
 ): Promise<void> => {
   const at = new Date();
@@ -294,40 +245,23 @@ const prepare = async (
     letters.map(({ id, eventId, type }) => ({ at, actor, action, letterId: id, eventId, eventType: type })),
   );
   if (action === 'discard') {
-    const holding = await database.queryOptional<{ id: string }>({
-      text: 'select letter_id as id from eventing.held_subjects where consumer = $1 and letter_id = any($2) and error is not null',
-      values: [consumer, letters.map(uuidOf)],
-    });
-    for (const { id } of holding) await discardHeldEvent(database, consumer, id);
-  } else {
-    await keepErrors(database, letters, entryIds);
-    for (const { body, eventId } of letters.filter(({ reason }) => reason === 'crashed'))
-      // The shop and earlier releases count the body alone.
-      for (const key of [body, ...crashKeysOf(eventId ?? '', body)]) await forgetTries(database, consumer, key);
+    for (const uuid of await findHoldingLetters(database, consumer, letters)) await discardHeldEvent(database, consumer, uuid);
+    return;
+  }
+  await keepErrors(database, letters, entryIds);
+  // An event that crashed its process would be dead-lettered again at once, unless its count of crashes is reset.
+  for (const { body, eventId } of letters.filter(({ reason }) => reason === 'crashed')) {
+    // The shop and earlier releases keep that count under the body alone.
+    for (const key of [body, ...crashKeysOf(eventId ?? '', body)]) await forgetTries(database, consumer, key);
   }
 };
 
-/** A dead letter that is not in its queue, but still holds a subject. Throws `dead_letter_not_found`. */
-const heldLetter = async ({ database, consumer }: Place, id: string): Promise<DeadLetter> => {
+/** After a dead-letter queue was purged, the failed event of an ordered consumer still holds its subject. Throws `dead_letter_not_found`. */
+const getHeldLetter = async ({ database, consumer }: Owner, id: string): Promise<DeadLetter> => {
   const found = await findHeldLetter(database, consumer, id);
   if (!found) throw letterNotFound();
   return found;
 };
-
-/** Throws `invalid_event` for a number that may have been rounded on its way here. */
-const encodeEdited = (event: EventBody): Uint8Array =>
-  Buffer.from(
-    JSON.stringify(event, (name, value: unknown) => {
-      if (typeof value !== 'number' || Math.abs(value) <= Number.MAX_SAFE_INTEGER) return value;
-      throw invalidEvent(`the number in "${name}" is too large to stay exact. Write it as text, or redrive without an edit`);
-    }),
-  );
-
-const invalidEvent = (message: string): DomainError =>
-  new DomainError('invalid', 'invalid_event', `body: ${message}`, { errors: [{ path: 'body', message }] });
-
-const letterNotFound = (): DomainError =>
-  new DomainError('not-found', 'dead_letter_not_found', 'There is no dead letter with this id.');
 
 const windowPassed = (): DomainError =>
   new DomainError(

@@ -31,8 +31,11 @@ export const summaryOf = ({
   ...summary
 }: DeadLetter): DeadLetterSummary => summary;
 
-/** The id of a dead letter without its consumer. */
+/** `shipping.labels.UUID` → `UUID`. */
 export const uuidOf = ({ id }: Pick<DeadLetter, 'id'>): string => id.slice(id.lastIndexOf('.') + 1);
+
+/** `shipping.labels.UUID` → `shipping.labels`. */
+export const consumerOf = ({ id }: Pick<DeadLetter, 'id'>): string => id.slice(0, id.lastIndexOf('.'));
 
 /** `shipping.labels` → `shipping`. */
 export const serviceOf = (consumer: string): string => consumer.replace(/\..*/s, '');
@@ -63,7 +66,7 @@ export abstract class DeadLetters {
   abstract discard(service: string, selection: LetterSelection): Promise<LetterOutcome>;
 }
 
-/** Visits the letters of a consumer in all stores. Rejects when one cannot be read, after the others were. */
+/** Visits the letters of a consumer in all stores. If a store cannot be read, this reads the others first, and then rejects. */
 export const readLetters = async (
   stores: readonly DeadLetters[],
   consumer: string,
@@ -71,7 +74,7 @@ export const readLetters = async (
 ): Promise<void> => {
   const reads = stores.map((store) => store.read(consumer, visit));
   await Promise.allSettled(reads);
-  // The error of the broker says more.
+  // If several stores failed, throw the error of the last one, which is the broker and says more.
   for (const read of reads.toReversed()) await read;
 };
 
@@ -90,6 +93,8 @@ export class ChosenLetters<Item> {
     if (!matches(letter)) return;
     this.matched += 1;
     this.bytes += letter.body.length;
-    if (this.items.length < limit && (this.items.length === 0 || this.bytes <= maxBytes)) this.items.push(item);
+    // The first letter is kept whatever its size, or it could never be chosen.
+    const fits = this.items.length === 0 || this.bytes <= maxBytes;
+    if (fits && this.items.length < limit) this.items.push(item);
   }
 }

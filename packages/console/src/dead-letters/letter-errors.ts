@@ -6,7 +6,7 @@ import { withoutAccess } from '../database/errors.js';
 import type { ServiceDatabase } from '../database/service-database.js';
 import type { DeadLetter } from './dead-letters.js';
 
-const longestError = 2_000;
+const maxErrorLength = 2_000;
 
 /** Stores the errors of letters that are about to be redriven. `entryIds` are the ids of their entries in the audit log, in the same order. */
 export const keepErrors = async (
@@ -15,8 +15,8 @@ export const keepErrors = async (
   entryIds: readonly string[],
 ): Promise<void> => {
   const rows = letters.flatMap(({ service, eventId, subject, body, error }, index) => {
-    if (eventId === null) return []; // no journey shows it
-    const texts = { subject: subject && storable(subject), error: storable(error.slice(0, longestError)) };
+    if (eventId === null) return []; // a journey finds errors by event id
+    const texts = { subject: subject && storable(subject), error: storable(error.slice(0, maxErrorLength)) };
     return [{ id: entryIds[index], consumer: service, extensions: extensionsIn(body), ...texts }];
   });
   if (rows.length === 0) return;
@@ -36,7 +36,7 @@ export const withErrors = async (database: ServiceDatabase, entries: readonly Au
   return entries.map((entry) => ({ ...entry, ...rows.find(({ id }) => id === entry.id) }));
 };
 
-/** `erase` finds a tenant's rows by these. */
+/** The event's extension attributes are stored with the error, so that `erase` can find the rows of a tenant. */
 const extensionsIn = (body: Uint8Array): object => {
   try {
     return extensionsOf(Object(JSON.parse(Buffer.from(body).toString())) as object);

@@ -1,5 +1,6 @@
 import { moveLettersToJobs, type Queryable, retryHeldEvent, senderHeaders } from '@ordermill/eventing/internal';
 import { DomainError } from '@ordermill/kernel';
+import { findHoldingLetters } from '../consumers/held-events.js';
 import { withoutTable } from '../database/errors.js';
 import type { ServiceDatabase } from '../database/service-database.js';
 import {
@@ -22,7 +23,7 @@ const pageSize = 500;
 
 /** The table `eventing.dead_letters`. */
 export abstract class StoredDeadLetters<Database extends Queryable = Queryable> extends DeadLetters {
-  /** Letters that the service is handling again. They are hidden, and exist again if the process crashes. */
+  /** Redriven letters that the in-process bus is still handling. They are hidden, but their rows stay until then, in case the process crashes. */
   protected readonly sent = new Map<string, Promise<void>>();
 
   constructor(protected readonly databaseOf: (service: string) => Database) {
@@ -38,31 +39,25 @@ export abstract class StoredDeadLetters<Database extends Queryable = Queryable> 
   }
 
   override async read(service: string, visit: (letter: DeadLetter) => void): Promise<void> {
-    for (let after: string | undefined = '0'; after !== undefined;) {
-      const sentBefore = new Set(this.sent.keys()); // may be deleted while the query runs
-      // Before version 4 of the schema the table has no `envelope`. Then the name means the column of the outer query.
-      const rows: Row[] = await this.databaseOf(serviceOf(service))
-        .query<Row>({
-          text: `select letter.* from (select null::text as envelope) missing, lateral (
-                   select id::text as position, letter_id::text as id, body, type, subject, event_id as "eventId", reason, error, stack, tries,
-                     first_failed_at as "firstFailedAt", parked_at as "failedAt", envelope
-                   from eventing.dead_letters where service = $1 and dead_letters.id > $2::text::bigint
-                   order by dead_letters.id limit ${pageSize}) letter order by position::bigint`,
-          values: [service, after],
-        })
-        .catch(withoutTable);
-      for (const { position: _position, envelope, ...row } of rows) {
+    let after = '0';
+    for (;;) {
+      // A letter can be handled and leave `sent` while the query runs, and the query may still return its row.
+      const sentBefore = new Set(this.sent.keys());
+      const rows = await readPage(this.databaseOf(serviceOf(service)), service, after);
+      for (const { position, envelope, ...row } of rows) {
         const letter = { ...row, ...originOf(envelope), service, id: `${service}.${row.id}` };
         if (!sentBefore.has(letter.id) && !this.sent.has(letter.id)) visit(letter);
+        after = position;
       }
-      after = rows.length === pageSize ? rows.at(-1)?.position : undefined;
+      if (rows.length < pageSize) return;
     }
   }
 
   override async discard(service: string, selection: LetterSelection): Promise<LetterOutcome> {
     const { matched, letters } = await this.choose(service, selection);
     const done = letters.length > 0 ? await this.delete(service, letters) : 0;
-    return { matched: matched - letters.length + done, done };
+    const takenByOthers = letters.length - done;
+    return { matched: matched - takenByOthers, done };
   }
 
   protected async choose(service: string, selection: LetterSelection) {
@@ -83,27 +78,25 @@ export class TableDeadLetters extends StoredDeadLetters<ServiceDatabase> {
   /** Throws `consumer_not_running` when no instance would take a letter from eventing.jobs. */
   override async redrive(consumer: string, selection: LetterSelection, body?: Uint8Array): Promise<LetterOutcome> {
     const database = this.databaseOf(serviceOf(consumer));
+    // A letter that holds a subject is retried where its event is held. Any other letter is moved to eventing.jobs.
     let holding: readonly string[] = [];
     let moving: readonly string[] = [];
     const beforehand = async (letters: readonly DeadLetter[]): Promise<void> => {
-      const rows = await database.queryOptional<{ id: string }>({
-        text: 'select letter_id as id from eventing.held_subjects where consumer = $1 and letter_id = any($2) and error is not null',
-        values: [consumer, letters.map(uuidOf)],
-      });
-      holding = rows.map(({ id }) => id);
+      holding = await findHoldingLetters(database, consumer, letters);
       moving = letters.map(uuidOf).filter((id) => !holding.includes(id));
       if (moving.length > 0) await expectRunning(database, consumer);
       await selection.beforehand(letters);
     };
     const { matched, letters } = await this.choose(consumer, { ...selection, beforehand });
     if (letters.length === 0) return { matched, done: 0 };
-    // Only the caller that deletes a letter sends it.
+    // Two operators may redrive the same letter, so a letter is sent only by the transaction that deletes it.
     const done = await database.transaction(async (tx) => {
       const freed = await deleteLetters(tx, holding);
       for (const { id } of freed) await retryHeldEvent(tx, consumer, id, body);
       return freed.length + (moving.length > 0 ? await moveLettersToJobs(tx, consumer, moving, body) : 0);
     });
-    return { matched: matched - letters.length + done, done };
+    const takenByOthers = letters.length - done;
+    return { matched: matched - takenByOthers, done };
   }
 }
 
@@ -113,6 +106,22 @@ const expectRunning = async (database: ServiceDatabase, consumer: string): Promi
   const message = `No instance runs the consumer ${consumer}, or only instances of an earlier release. Its dead letters stay. Start or update the service, then try again.`;
   throw new DomainError('conflict', 'consumer_not_running', message);
 };
+
+/**
+ * Before version 4 of the schema, the table has no column `envelope`. PostgreSQL then finds that name in `missing`, where it is null, so one
+ * statement serves all versions.
+ */
+const readPage = (database: Queryable, consumer: string, after: string): Promise<readonly Row[]> =>
+  database
+    .query<Row>({
+      text: `select letter.* from (select null::text as envelope) missing, lateral (
+               select id::text as position, letter_id::text as id, body, type, subject, event_id as "eventId", reason, error, stack, tries,
+                 first_failed_at as "firstFailedAt", parked_at as "failedAt", envelope
+               from eventing.dead_letters where service = $1 and dead_letters.id > $2::text::bigint
+               order by dead_letters.id limit ${pageSize}) letter order by position::bigint`,
+      values: [consumer, after],
+    })
+    .catch(withoutTable);
 
 const deleteLetters = (database: Queryable, ids: readonly string[]): Promise<readonly { readonly id: string }[]> =>
   database.query({
