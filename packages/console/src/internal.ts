@@ -5,7 +5,7 @@ export { anyApplication, type Application, type Extend, type KnownEvent, type So
 export { DeadLetterActions } from './dead-letters/actions.js';
 export { type DeadLetter, type DeadLetters, type LetterSelection, readLetters, serviceOf } from './dead-letters/dead-letters.js';
 export { readRefusedEvents } from './consumers/held-events.js';
-export { boundTo, isDiscarded, readHandled } from './journeys/journey.js';
+export { boundTo, isDiscarded, readHandled } from './journeys/deliveries.js';
 // `Accounts` is the name under which 0.7.0 exported it.
 export { LossChecker, LossChecker as Accounts } from './lost-events/loss-checker.js';
 export { resendLostEvents } from './lost-events/actions.js';

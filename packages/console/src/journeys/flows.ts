@@ -27,13 +27,15 @@ export const readEvents = async (database: ServiceDatabase, { subjects, correlat
     .map((event) => ({ ...toHistoryEntry(event), subject: event.subject, correlationId: event.correlationid }));
 };
 
-/** Positions of the log. */
+/** How many positions of a log are searched: at its end, and before and after the position at which the flow began. */
 const searched = { newest: 100_000, beforeStart: 20_000, afterStart: 100_000 };
-const mostSubjects = 100;
+const maxSubjects = 100;
 
 /**
- * Finds the subjects of a flow, by the first of some spellings of its correlation id that has events. The log has no index for it, because that
- * would slow down `publish`. So this reads the newest events of each log, and those around the time that the id has, if it is a UUID of version 7.
+ * Finds the subjects of the events with a correlation id. `spellings` are the ways to write that id, and the first one that has events counts.
+ *
+ * The log has no index by correlation id, because that would slow down `publish`. So this searches only the newest events of each log. If the
+ * id is a UUID of version 7, which contains the time at which the flow began, it also searches the events around that time.
  */
 export const findFlow = async (
   databases: readonly ServiceDatabase[],
@@ -48,7 +50,7 @@ export const findFlow = async (
   const correlationId = spellings.find((spelling) => found.some(({ id }) => id === spelling));
   if (correlationId === undefined) return undefined;
   const subjects = new Set(found.filter(({ id }) => id === correlationId).map(({ subject }) => subject));
-  return { correlationId, subjects: [...subjects].slice(0, mostSubjects) };
+  return { correlationId, subjects: [...subjects].slice(0, maxSubjects) };
 };
 
 interface Found {
@@ -57,9 +59,8 @@ interface Found {
 }
 
 const searchLog = (database: ServiceDatabase, spellings: readonly string[]): Promise<readonly Found[]> => {
-  const [, high, low] = /^([\da-f]{8})-([\da-f]{4})-7[\da-f]{3}-[\da-f]{4}-[\da-f]{12}$/.exec(spellings[0] ?? '') ?? [];
-  const startMs = high === undefined ? null : Number.parseInt(`${high}${low}`, 16);
-  // Times grow with positions, apart from long transactions. So a bisection on the primary key finds the start.
+  const startMs = parseUuidTime(spellings[0] ?? '');
+  // Later positions have later times, apart from long transactions, so a binary search on the primary key finds where the flow began.
   return database.query<Found>({
     text: `with recursive log as (select min(position) as first, max(position) as last from eventing.event_log),
            bisection (low, high) as (
@@ -78,7 +79,13 @@ const searchLog = (database: ServiceDatabase, spellings: readonly string[]): Pro
            select id, subject from ranges, lateral (
              select metadata ->> 'correlationid' as id, subject, position, service from eventing.event_log
              where position > low and position <= high order by position offset 0) event
-           where service = $1 and id = any($2) group by id, subject order by min(position) limit ${mostSubjects}`,
+           where service = $1 and id = any($2) group by id, subject order by min(position) limit ${maxSubjects}`,
     values: [database.service, spellings, startMs],
   });
+};
+
+/** The milliseconds since 1970 with which a UUID of version 7 begins. Null for any other id. */
+const parseUuidTime = (id: string): number | null => {
+  const [, high, low] = /^([\da-f]{8})-([\da-f]{4})-7[\da-f]{3}-[\da-f]{4}-[\da-f]{12}$/.exec(id) ?? [];
+  return high === undefined ? null : Number.parseInt(`${high}${low}`, 16);
 };

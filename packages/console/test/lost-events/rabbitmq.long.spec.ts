@@ -5,7 +5,7 @@ import { fromPg } from '@ordermill/eventing/pg';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import sinon from 'sinon';
-import { isDiscarded } from '../../src/journeys/journey.js';
+import { isDiscarded } from '../../src/journeys/deliveries.js';
 import { LossChecker } from '../../src/lost-events/loss-checker.js';
 import { type CheckedServices, openCheckedServices } from '../support/checked-services.js';
 import { privateRabbitmq } from '../support/rabbitmq.js';
