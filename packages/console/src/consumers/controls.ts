@@ -53,16 +53,21 @@ export class Controls {
   async pause(name: string, forMs: number | undefined, actor: string): Promise<void> {
     const { database, consumer } = await this.findConsumer(name);
     const [{ leading }, instances] = await Promise.all([database.relay(), database.instances()]);
-    if (!(await database.hasJobs()) || (leading && instances.length === 0)) throw earlierRelease(database, 'pause');
-    const target = forMs === undefined ? consumer : `${consumer} for ${lengthOf(forMs)}`;
-    await change(database, { actor, action: 'pause', target }, (tx) => pauseConsumer(tx, consumer, { forMs }).then(() => true));
+    // An instance of 0.1.0 holds the lease of the relay, but does not register itself, and ignores pauses.
+    const runsFirstRelease = leading && instances.length === 0;
+    if (!(await database.hasJobs()) || runsFirstRelease) throw earlierRelease(database, 'pause');
+    const target = forMs === undefined ? consumer : `${consumer} for ${formatDuration(forMs)}`;
+    await changeAndRecord(database, { actor, action: 'pause', target }, async (tx) => {
+      await pauseConsumer(tx, consumer, { forMs });
+      return true;
+    });
   }
 
   /** Changes nothing when the consumer is not paused. */
   async resume(name: string, actor: string): Promise<void> {
     const { database, consumer } = await this.findConsumer(name);
     if (await database.hasJobs())
-      await change(database, { actor, action: 'resume', target: consumer }, (tx) => resumeConsumer(tx, consumer));
+      await changeAndRecord(database, { actor, action: 'resume', target: consumer }, (tx) => resumeConsumer(tx, consumer));
   }
 
   async runSchedule(given: string, name: string, actor: string): Promise<void> {
@@ -74,7 +79,8 @@ export class Controls {
     if (schedule.dormant)
       throw new DomainError('conflict', 'schedule_dormant', `No running instance declares ${name}. Start one, then try again.`);
     const entry = { actor, action: 'run-schedule', target: `${name} of ${schedule.consumer}` } as const;
-    if (!(await change(database, entry, (tx) => runScheduleNow(tx, schedule.consumer, name)))) throw notFound;
+    const isChanged = await changeAndRecord(database, entry, (tx) => runScheduleNow(tx, schedule.consumer, name));
+    if (!isChanged) throw notFound;
   }
 
   /** Throws `timer_protected` where an order, a payment or a saga depends on the timer. */
@@ -86,12 +92,12 @@ export class Controls {
     if (!database || !timer || consumer?.toLowerCase() !== given.toLowerCase()) throw notFound;
     if (!(await database.hasJobs())) throw earlierRelease(database, 'have its timers changed here');
     if (action === 'cancel-timer' && isOfSaga(consumer, key))
-      throw new DomainError('conflict', 'timer_protected', 'Without this timer, a saga might never end. Fail the saga instead.');
+      throw timerProtected('Without this timer, a saga might never end. Fail the saga instead.');
     const { service } = database;
     const entry = { actor, action, target: `${key} of ${consumer}`, eventType: timer.type };
-    const isChanged = await change(database, entry, async (tx) => {
+    const isChanged = await changeAndRecord(database, entry, async (tx) => {
       if (this.application.protectsTimers(service)) await expectHarmless(tx, action, service, key);
-      return (action === 'run-timer' ? runTimerNow : cancelTimer)(tx, service, key);
+      return action === 'run-timer' ? runTimerNow(tx, service, key) : cancelTimer(tx, service, key);
     });
     if (!isChanged) throw notFound;
   }
@@ -110,7 +116,8 @@ export class Controls {
         `${consumer} needs the option trackJobs before its jobs can be cancelled.`,
       );
     const entry = { actor, action: 'cancel-job', target: `${eventId} of ${consumer}` } as const;
-    if (!(await change(database, entry, (tx) => cancelStoredJob(tx, { consumer, eventId, source }))))
+    const isChanged = await changeAndRecord(database, entry, (tx) => cancelStoredJob(tx, { consumer, eventId, source }));
+    if (!isChanged)
       throw new DomainError(
         'not-found',
         'job_not_found',
@@ -122,7 +129,7 @@ export class Controls {
     return findByName(this.databases, serviceOf(consumer), ({ service }) => service);
   }
 
-  /** The default consumer always exists: it has the timers of the service. */
+  /** Every service has a default consumer, even without event handlers, because that consumer runs its timers. */
   private async findConsumer(name: string): Promise<{ readonly database: ServiceDatabase; readonly consumer: string }> {
     const database = this.databaseOf(name);
     if (!database) {
@@ -141,34 +148,45 @@ export class Controls {
   }
 }
 
-/** Stores the entry when `act` resolves with true. */
-export const change = (database: ServiceDatabase, entry: Entry, act: (tx: Queryable) => Promise<boolean>): Promise<boolean> =>
+/** Runs `act` in a transaction. If it resolves with true, which means that it changed something, the entry is added to the audit log. */
+export const changeAndRecord = (
+  database: ServiceDatabase,
+  entry: Entry,
+  act: (tx: Queryable) => Promise<boolean>,
+): Promise<boolean> =>
   database.transaction(async (tx) => {
     if (!(await act(tx))) return false;
     await database.record([{ at: new Date(), letterId: '', eventId: null, eventType: null, ...entry }], tx);
     return true;
   });
 
-/** Its deadline, or the offer of an early event. A request to fail it may be cancelled. */
+/**
+ * Whether a saga depends on the timer: it is the saga's deadline, or it offers the saga an event that arrived too early. The timer of an
+ * operator's request to fail a saga is not among them, so that request can be cancelled.
+ */
 const isOfSaga = (consumer: string, key: string): boolean =>
   (['deadline', 'offer'] as const).some((purpose) => key.startsWith(keyPrefixOf(consumer, purpose)));
 
-/** A timer that has failed has been due before. The lock keeps the service from setting it to a later time meanwhile. */
+/**
+ * A protected timer must never be cancelled, and may be run only if it is due or has failed, which shows that it was due once. The row stays
+ * locked, so that the service cannot set the timer to a later time before it is run.
+ */
 const expectHarmless = async (tx: Queryable, action: Entry['action'], service: string, key: string): Promise<void> => {
   const [timer] = await tx.query<{ early: boolean }>({
     text: `select due > now() and not ${hasFailed} as early from eventing.timers where key = $1 and service = $2 for update`,
     values: [key, service],
   });
-  const refuse = (message: string): never => {
-    throw new DomainError('conflict', 'timer_protected', message);
-  };
   if (action === 'cancel-timer')
-    refuse('Without this timer, an order, a payment or a voucher would never be finished. Cancel or refund the order instead.');
+    throw timerProtected(
+      'Without this timer, an order, a payment or a voucher would never be finished. Cancel or refund the order instead.',
+    );
   if (timer?.early)
-    refuse(
+    throw timerProtected(
       'Running this timer early would end a payment or a voucher too soon, or advance an order. It can be run after a failure.',
     );
 };
+
+const timerProtected = (message: string): DomainError => new DomainError('conflict', 'timer_protected', message);
 
 const earlierRelease = ({ service }: ServiceDatabase, what: string): DomainError =>
   new DomainError(
@@ -177,7 +195,8 @@ const earlierRelease = ({ service }: ServiceDatabase, what: string): DomainError
     `${service} runs an earlier release, which cannot ${what}. Update it first.`,
   );
 
-const lengthOf = (ms: number): string => {
+/** Uses the largest unit that leaves no fraction, such as `90 min` or `2 h`. */
+const formatDuration = (ms: number): string => {
   const units = Object.entries({ d: 86_400_000, h: 3_600_000, min: 60_000, s: 1_000 });
   const [unit, size] = units.find(([, each]) => ms % each === 0) ?? ['ms', 1];
   return `${ms / size} ${unit}`;

@@ -10,15 +10,16 @@ import {
   storeReplay,
 } from '@ordermill/eventing/internal';
 import { DomainError, invalidField } from '@ordermill/kernel';
-import { withoutTable } from '../database/errors.js';
+import { undefinedWithoutTable, withoutTable } from '../database/errors.js';
 import type { ServiceDatabase } from '../database/service-database.js';
 import { databasesOf, findByName, noAnswerFrom, readAll } from '../database/services.js';
 import { serviceOf } from '../dead-letters/dead-letters.js';
+import { parseInvalidOption } from '../status/library-messages.js';
 
-const mostListed = 20;
+const maxListed = 20;
 
 export const readReplays = async (database: ServiceDatabase): Promise<readonly ConsumerReplay[]> =>
-  (await listReplays(database, database.service, mostListed).catch(withoutTable)).map(responseOf);
+  (await listReplays(database, database.service, maxListed).catch(withoutTable)).map(responseOf);
 
 /** Stores and stops replays to one consumer. The instances of the service send them. A change and its entry in the audit log commit together. */
 export class Replays {
@@ -34,30 +35,35 @@ export class Replays {
         'consumer_not_running',
         `${service} runs an earlier release, which cannot replay. Update it first.`,
       );
+    // The plan checks the consumer and its inbox, so it reads the consumer's own database if the console has it.
     const consumers = target && (await hasReplays(target)) ? target : database;
     const options = { to, since: new Date(since), types, force };
     const plan = await planReplay(database, { service, consumers }, options).catch(throwAsInvalidField);
-    return database.transaction(async (tx) => recorded(database, tx, 'replay', actor, await storeReplay(tx, plan, actor)));
+    return database.transaction(async (tx) => {
+      const replay = await storeReplay(tx, plan, actor);
+      await recordAction(database, tx, 'replay', actor, replay);
+      return responseOf(replay);
+    });
   }
 
   async find(id: string): Promise<ConsumerReplay> {
     return responseOf((await this.locate(id)).replay);
   }
 
-  cancel(id: string, actor: string): Promise<ConsumerReplay> {
-    return this.locate(id).then(({ database, replay }) =>
-      database.transaction(async (tx) => {
-        const cancelled = await cancelReplay(tx, id);
-        return cancelled
-          ? recorded(database, tx, 'stop-replay', actor, cancelled)
-          : responseOf((await findReplay(tx, id)) ?? replay);
-      }),
-    );
+  /** A replay that has already ended is returned as it is. */
+  async cancel(id: string, actor: string): Promise<ConsumerReplay> {
+    const { database, replay } = await this.locate(id);
+    return database.transaction(async (tx) => {
+      const cancelled = await cancelReplay(tx, id);
+      if (!cancelled) return responseOf((await findReplay(tx, id)) ?? replay);
+      await recordAction(database, tx, 'stop-replay', actor, cancelled);
+      return responseOf(cancelled);
+    });
   }
 
   private async locate(id: string): Promise<{ readonly database: ServiceDatabase; readonly replay: Replay }> {
     const { results, unavailable } = await readAll(this.databases, async (database) => {
-      const replay = await findReplay(database, id).catch((error: unknown) => withoutTable(error)[0]);
+      const replay = await findReplay(database, id).catch(undefinedWithoutTable);
       return replay?.service === database.service ? [{ database, replay }] : [];
     });
     const [found] = results.flat();
@@ -72,21 +78,18 @@ const hasReplays = async (database: ServiceDatabase): Promise<boolean> =>
 
 const responseOf = ({ position: _position, last: _last, ...replay }: Replay): ConsumerReplay => replay;
 
-const recorded = async (
+const recordAction = async (
   database: ServiceDatabase,
   tx: Queryable,
   action: 'replay' | 'stop-replay',
   actor: string,
   replay: Replay,
-): Promise<ConsumerReplay> => {
+): Promise<void> => {
   const target = `${replay.types.join(', ')} to ${replay.to}`;
   await database.record([{ at: new Date(), actor, action, target, letterId: '', eventId: null, eventType: null }], tx);
-  return responseOf(replay);
 };
 
-/** The message of an InvalidValue begins with the name of its option. */
 const throwAsInvalidField = (error: unknown): never => {
-  if (!(error instanceof InvalidValue)) throw error;
-  const [, field, message] = /^(\w+): (.*)$/s.exec(error.message) ?? [];
-  throw field && message ? invalidField(field, message) : error;
+  const invalid = error instanceof InvalidValue ? parseInvalidOption(error) : undefined;
+  throw invalid ? invalidField(invalid.option, invalid.reason) : error;
 };

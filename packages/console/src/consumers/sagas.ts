@@ -2,11 +2,11 @@ import type { Page, SagaCount, SagaResponse, SagaSummary } from '@ordermill/cont
 import { InvalidValue } from '@ordermill/eventing';
 import { countSagas, listSagas, readSaga, requestSagaFailure } from '@ordermill/eventing/internal';
 import { DomainError, invalidField } from '@ordermill/kernel';
-import { withoutTable } from '../database/errors.js';
+import { undefinedWithoutTable, withoutTable } from '../database/errors.js';
 import type { ServiceDatabase } from '../database/service-database.js';
 import { findByName } from '../database/services.js';
 import { serviceOf } from '../dead-letters/dead-letters.js';
-import { change } from './controls.js';
+import { changeAndRecord } from './controls.js';
 
 export const readSagaCounts = (database: ServiceDatabase): Promise<readonly SagaCount[]> =>
   countSagas(database, database.service).catch(withoutTable);
@@ -22,7 +22,7 @@ interface Filter {
 export class Sagas {
   constructor(private readonly databases: readonly ServiceDatabase[]) {}
 
-  /** Without a step: those that run. */
+  /** Lists the running sagas, or all sagas in the step that the filter names. */
   async list(name: string, filter: Filter): Promise<Page<SagaSummary>> {
     const { database, consumer } = await this.findConsumer(name);
     return listSagas(database, { ...filter, consumer, onlyRunning: filter.step === undefined }).catch((error: unknown) => {
@@ -43,13 +43,15 @@ export class Sagas {
     const { startedAt, isFailRequested } = await findSaga(database, consumer, subject);
     if (isFailRequested) return;
     const entry = { actor, action: 'fail-saga', target: `${subject} of ${consumer}` } as const;
-    if (await change(database, entry, (tx) => requestSagaFailure(tx, consumer, subject, reason ?? 'failed by an operator')))
-      return;
+    const isRequested = await changeAndRecord(database, entry, (tx) =>
+      requestSagaFailure(tx, consumer, subject, reason ?? 'failed by an operator'),
+    );
+    if (isRequested) return;
     const detail = startedAt === null ? 'This saga has not started. Its events expire by themselves.' : 'This saga has ended.';
     throw new DomainError('conflict', 'saga_not_running', detail);
   }
 
-  /** Stored sagas outlast their consumer, and a consumer may have none yet. */
+  /** Looks among the consumers and among the stored sagas, because a new consumer has no sagas yet, and the sagas of a removed one remain. */
   private async findConsumer(name: string): Promise<{ readonly database: ServiceDatabase; readonly consumer: string }> {
     const database = findByName(this.databases, serviceOf(name), ({ service }) => service);
     if (!database) {
@@ -66,7 +68,7 @@ export class Sagas {
 }
 
 const findSaga = async (database: ServiceDatabase, consumer: string, subject: string): Promise<SagaResponse> => {
-  const saga = await readSaga(database, consumer, subject).catch((error: unknown) => withoutTable(error)[0]);
+  const saga = await readSaga(database, consumer, subject).catch(undefinedWithoutTable);
   if (!saga) throw notFound(`${consumer} has no saga with this subject. Subjects are case-sensitive, and ended sagas expire.`);
   const { extensions: _extensions, history, waiting, undo, ...fields } = saga;
   return { ...fields, history: [...history], waiting: [...waiting], undo: [...undo] };

@@ -12,17 +12,17 @@ export type FiredTimer = Dated<FiredTimerResponse, 'firedAt'>;
 type Row<Item> = Omit<Item, 'consumer'> & { readonly consumer: string };
 type TimerRow = Row<Omit<Timer, 'cron'>> & { readonly cron: Timer['cron'] | null };
 
-// A Date has milliseconds, so pages are cut at milliseconds too.
+// SQL: a cursor holds a Date, so the time is cut to milliseconds. A timer that is not tried again is due at infinity, which a Date cannot hold.
 const due = `date_trunc('milliseconds', least(due, timestamptz '9999-12-31T23:59:59.999Z'))`;
 const columns = `key, service, consumer, type, subject, ${due} as due, rounds as failures, error, cron`;
-/** A timer whose type has no handler is retried without counting, so only its error tells. */
+/** SQL: `rounds` alone is not enough, because a timer whose type has no handler is retried without being counted. */
 export const hasFailed = '(rounds > 0 or error is not null or not isfinite(due))';
 /**
  * SQL: a timer was set within the last minute, so it has not waited long even if it was set for a time in the past. Its id is a UUID of version 7,
  * which begins with the milliseconds since 1970.
  */
 export const isJustSet = `abs(('x' || translate(left(id::text, 13), '-', ''))::bit(48)::bigint / 1000.0 - extract(epoch from now())) < 60`;
-/** Two services can have a timer with the same key. */
+/** Identifies a timer in a cursor. The key is not enough, because two services can use the same key. `nameColumn` is the same in SQL. */
 export const timerName = ({ key, service }: Pick<Timer, 'key' | 'service'>): string => `${key} ${service}`;
 const nameColumn = `(key || ' ' || service) collate "C"`;
 
@@ -37,25 +37,28 @@ const timersIn = async (database: ServiceDatabase): Promise<string> => {
 };
 
 /**
- * SQL: like `timersIn`, but without the timers that are due after the first $2 that meet a condition. No index has the order of a page, so the
- * index on `due` first finds when the page ends, and only the timers until then need to be sorted.
+ * SQL: the timers of the service $1 that meet a condition and can be on a page of $2 timers. No index has the order of a page, so `page_end`
+ * first uses the index on `due` to find when the page ends. Only the timers that are due by then need to be sorted.
  */
 const firstTimersIn = async (database: ServiceDatabase, condition: string): Promise<string> => {
   const hasJobs = await database.hasJobs();
-  const ofEachConsumer = (narrow: (query: string) => string): string => {
-    const plain = narrow(`select ${plainColumns} from eventing.timers where service = $1 and ${condition}`);
-    const named = narrow(`select ${namedColumns} from eventing.jobs where key is not null and consumer = name and ${condition}`);
-    const allNamed = `select job.* from (${consumersWithTimers}) consumers (name), lateral (${named}) job where split_part(name, '.', 1) = $1`;
-    return `((${plain}) ${hasJobs ? `union all ${allNamed}` : ''}) timer`;
-  };
-  const first = ofEachConsumer((query) => firstRows(`${query} order by due`, '$2::integer'));
+  const plain = `select ${plainColumns} from eventing.timers where service = $1 and ${condition}`;
+  const named = `select ${namedColumns} from eventing.jobs where key is not null and consumer = name and ${condition}`;
+  const firstPlain = firstRows(`${plain} order by due`, '$2::integer');
+  const firstNamed = firstRows(`${named} order by due`, '$2::integer');
+  const untilPageEnd = 'and due <= (table page_end) offset 0';
   return `(with page_end as (
              select case when count(*) = $2 and max(due) < '9999-12-31' then max(due) + interval '1 millisecond' else 'infinity' end
-             from (select due from ${first} order by due limit $2) first)
-           select * from ${ofEachConsumer((query) => `${query} and due <= (table page_end) offset 0`)}) timer`;
+             from (select due from ((${firstPlain}) ${hasJobs ? unionForEachConsumer(firstNamed) : ''}) timer order by due limit $2) first)
+           select * from ((${plain} ${untilPageEnd}) ${hasJobs ? unionForEachConsumer(`${named} ${untilPageEnd}`) : ''}) timer) timer`;
 };
 
-const withoutDefault = <Item extends { readonly service: string }>({
+/** SQL: adds the rows of a query that runs once for each consumer of the service $1. The query can refer to the consumer as `name`. */
+const unionForEachConsumer = (query: string): string =>
+  `union all select job.* from (${consumersWithTimers}) consumers (name), lateral (${query}) job where split_part(name, '.', 1) = $1`;
+
+/** The API leaves out `consumer` for the default consumer, which has the name of its service. */
+const withoutDefaultConsumer = <Item extends { readonly service: string }>({
   consumer,
   ...timer
 }: Item & { readonly consumer: string }) => ({
@@ -63,9 +66,9 @@ const withoutDefault = <Item extends { readonly service: string }>({
   ...(consumer !== timer.service && { consumer }),
 });
 
-const toTimer = ({ cron, ...row }: TimerRow): Timer => ({ ...withoutDefault(row), ...(cron && { cron }) });
+const toTimer = ({ cron, ...row }: TimerRow): Timer => ({ ...withoutDefaultConsumer(row), ...(cron && { cron }) });
 
-/** The next timers after a place, at most `limit`. `failing`: only those that failed. */
+/** The next timers after the cursor, at most `limit`. With `failing`, only timers that have failed. */
 export const readTimers = async (
   database: ServiceDatabase,
   limit: number,
@@ -118,5 +121,5 @@ export const readFiredTimers = async (database: ServiceDatabase, subjects: reado
            order by fired_at desc limit 100`,
     values: [database.service, subjects],
   });
-  return rows.map(withoutDefault);
+  return rows.map(withoutDefaultConsumer);
 };

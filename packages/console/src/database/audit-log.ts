@@ -7,10 +7,11 @@ import { archiveService, type Dated, type Tables } from './tables.js';
 
 export type AuditRow = Dated<AuditEntry, 'at'>;
 
-/**
- * `$1` is the service. The table has no column for it, so an entry about a refused event has the `letter_id` `SERVICE.`, and one about a consumer,
- * schedule or timer has `SERVICE:TARGET`. Earlier releases do not list the latter.
- */
+// The table has no column for the service or the target of an action, so `letter_id` holds both. For the service `shipping`, which is `$1`:
+//
+//   shipping.labels.UUID    an action on this dead letter
+//   shipping.               an action on a refused event, which has no dead letter
+//   shipping:TARGET         an action on a consumer, schedule or timer; earlier releases do not list these
 const ofItsLetters = `starts_with(letter_id, $1 || '.')`;
 const ofItsControls = `starts_with(letter_id, $1 || ':')`;
 const auditColumns = `id, $1::text as service, at, actor, action, event_id as "eventId", event_type as "eventType",
@@ -22,6 +23,7 @@ const toAuditRow = ({ target, ...row }: AuditColumns): AuditRow => ({ ...row, ..
 
 /** Actions of operators, newest first. */
 export const readAudit = async (database: Tables, limit: number, after: Cursor | undefined): Promise<AuditRow[]> => {
+  // An entry without a `letter_id` names no service. In a shared database, it belongs to the archive.
   const ownsUnnamed = database.service === archiveService || !(await database.isShared());
   const rows = await database.queryOptional<AuditColumns>({
     text: `select ${auditColumns} from eventing.operations
@@ -42,7 +44,7 @@ export const readAuditOf = async (database: Tables, eventIds: readonly string[])
   return rows.map(toAuditRow);
 };
 
-/** Resolves with the ids of the entries. `tx`: the transaction of the action, if it has one. */
+/** Resolves with the ids of the entries. If the action has a transaction, pass it as `tx`, and otherwise the database. */
 export const recordActions = async (
   database: Tables,
   entries: readonly Omit<AuditRow, 'id' | 'service'>[],

@@ -22,16 +22,20 @@ export class ConnectionPool {
       Client: PoolerClient,
       verify: (client, done) => void (client as unknown as PoolerClient).pinSearchPath().then(() => done(), done),
     });
-    // A lost connection shows in its next statement.
+    // Without these listeners, a lost connection would end the process. Its next statement reports the error.
     this.pool.on('error', () => undefined);
     this.pool.on('connect', (client) => client.on('error', () => undefined));
-    this.pool.on('acquire', () => (this.inUse += 1));
-    this.pool.on('release', () => (this.inUse -= 1));
+    this.pool.on('acquire', () => {
+      this.inUse += 1;
+    });
+    this.pool.on('release', () => {
+      this.inUse -= 1;
+    });
   }
 
-  /** The timeout of `pg` includes the wait for a free connection, which says nothing about the server, so that wait is repeated. */
+  /** `pg` also times out while all connections are busy. That says nothing about the server, so this keeps waiting while any is in use. */
   async connect(): Promise<pg.PoolClient> {
-    // One page needs several statements in a row, and must not wait out the timeout for each.
+    // After a timeout, fail at once for a few seconds. Otherwise a page with several statements would wait out the timeout for each.
     if (this.silence && performance.now() < this.silence.until) throw this.silence.error;
     const deadline = performance.now() + milliseconds.busy;
     for (;;) {
@@ -40,7 +44,7 @@ export class ConnectionPool {
       } catch (error) {
         if (!isTimeout(error)) throw error;
         if (this.inUse > 0 && performance.now() < deadline) continue;
-        // Without its cause, which claims that the connection ended unexpectedly.
+        // The error of `pg` is left out, because it wrongly claims that the connection ended unexpectedly.
         const timeout = new Error('timed out waiting for a connection');
         this.silence = { until: performance.now() + milliseconds.afterSilence, error: timeout };
         throw timeout;

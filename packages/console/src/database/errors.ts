@@ -8,13 +8,14 @@ export const missingTable = '42P01';
 const missingRight = '42501';
 export const codeOf = (error: unknown): string | undefined => (error instanceof pg.DatabaseError ? error.code : undefined);
 
-/** Whatever prevents a connection is an outage, because servers and poolers refuse logins with all kinds of codes. */
+/** For errors while connecting. Each of them counts as an outage, because servers and poolers refuse logins with all kinds of codes. */
 export const throwUnreachable = (error: unknown): never => {
   if (codeOf(error) === missingDatabase)
     throw new DomainError('unavailable', 'store_unavailable', 'the service has not created its database', { cause: error });
   throw unreachable(error);
 };
 
+/** For errors of a statement. A missing table or privilege makes the database unavailable, and `withoutTable` can still tell it by its cause. */
 export const throwExplained = (error: unknown): never => {
   const code = codeOf(error);
   if (code === missingTable || code === missingRight)
@@ -26,6 +27,12 @@ export const throwExplained = (error: unknown): never => {
 export const withoutTable = (error: unknown): never[] => {
   if (isError(error) && codeOf(error.cause) === missingTable) return [];
   throw error;
+};
+
+/** As `withoutTable`, for a read of one row. */
+export const undefinedWithoutTable = (error: unknown): undefined => {
+  withoutTable(error);
+  return undefined;
 };
 
 /** As `withoutTable`, but also when the role has no right to use the table. */

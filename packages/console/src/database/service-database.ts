@@ -29,6 +29,7 @@ const observedSeconds = 3;
 export class ServiceDatabase implements Queryable {
   private readonly pool: ConnectionPool;
   private lastConsumers: readonly KnownConsumer[] = [];
+  /** The result of `handledMessages`, unless reading it has failed. */
   private handled: Promise<string> | undefined;
 
   /** `database` is a URL, or the pool of a database that other services use too. */

@@ -10,7 +10,7 @@ export const databasesOf = (databases: readonly ServiceDatabase[], service: stri
   return [found];
 };
 
-/** Finds a name in any letter case, unless that gives it two meanings. */
+/** Finds a name in any letter case. If two names differ only in case, it must be spelled exactly. */
 export const findByName = <Item>(items: readonly Item[], name: string, nameOf: (item: Item) => string): Item | undefined => {
   const similar = items.filter((item) => nameOf(item).toLowerCase() === name.toLowerCase());
   return similar.length === 1 ? similar[0] : similar.find((item) => nameOf(item) === name);

@@ -25,8 +25,9 @@ export const archiveService = 'event-store';
 export const isOfService = (service: string): string => `split_part(service, '.', 1) = ${service}`;
 
 /**
- * SQL: whether the service owns the database. Services may share one, and tables that only event-sourced services have do not name the service of a
- * row: they belong to the default service of the log. A database with the shared layout has no owner.
+ * SQL: whether the service owns the database. Several services may share a database, but some tables of an event-sourced service have no column
+ * for the service. Their rows belong to the service that is the default value of `event_log.service`, and this reads that default from the
+ * catalog. A database with the shared layout has no owner.
  */
 export const isOwner = (service: string): string =>
   `exists (select from pg_attrdef join pg_attribute on attrelid = adrelid and attnum = adnum

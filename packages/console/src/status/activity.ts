@@ -5,15 +5,16 @@ import { isOfService, isOwner } from '../database/tables.js';
 
 type Bucket = Omit<ActivityBucketResponse, 'at'> & { readonly at: Date };
 
-// Seconds. None is shorter than the time between two samples of a service.
+// The possible widths of a bucket, in seconds. None is shorter than the time between two samples of a service.
 const steps = [15, 30, 60, 120, 300, 600, 1_200];
 const maxBuckets = 72;
-const longestMinutes = 1_440;
-/** Seconds from the end of a bucket until it is final. No statement that writes to it runs longer. */
-const settledAfter = 30;
+const maxMinutes = 1_440;
+/** A bucket no longer changes this long after its end, because no statement that writes its rows runs longer. */
+const settledAfterSeconds = 30;
 
 /** Throughput, latency, failures and backlog of one service over time. Complete buckets are read from the database once. */
 export class Activity {
+  /** The buckets that no longer change, by their width and then by their start, both in seconds. */
   private readonly settled = new Map<number, Map<number, Bucket>>();
 
   constructor(private readonly database: ServiceDatabase) {}
@@ -27,16 +28,17 @@ export class Activity {
     const times = Array.from({ length: count }, (_, index) => last - (count - 1 - index) * step);
     const settled = this.settled.get(step) ?? new Map<number, Bucket>();
     this.settled.set(step, settled);
-    for (const at of settled.keys()) if (at < now - (longestMinutes + 60) * 60) settled.delete(at);
+    for (const at of settled.keys()) if (at < now - (maxMinutes + 60) * 60) settled.delete(at);
     const unread = times.filter((at) => !settled.has(at));
     const read = await this.readBuckets(unread, step);
-    for (const [at, bucket] of read) if (at + step + settledAfter < now) settled.set(at, bucket);
+    for (const [at, bucket] of read) if (at + step + settledAfterSeconds < now) settled.set(at, bucket);
     return { stepSeconds: step, buckets: times.flatMap((at) => settled.get(at) ?? read.get(at) ?? []) };
   }
 
   private async readBuckets(times: readonly number[], step: number): Promise<ReadonlyMap<number, Bucket>> {
     const [first = 0] = times;
     const rows = await Promise.all([this.events(first, step), this.handled(first, step), this.samples(first, step)]);
+    // Each of the three statements supplies some fields of a bucket.
     const found = new Map<number, object>();
     for (const { at, ...fields } of rows.flat()) found.set(at, { ...found.get(at), ...fields });
     return new Map(times.map((at) => [at, { ...empty, ...found.get(at), at: new Date(at * 1_000) }]));
@@ -70,22 +72,21 @@ export class Activity {
 
   /** Samples that the service has stored: the largest backlog and the number of failures. */
   private async samples(first: number, step: number): Promise<readonly { readonly at: number }[]> {
-    const tables = {
-      'eventing.samples':
-        'select consumer, at, pending, lag_seconds, waiting, failed, dead_letters, unrouted from eventing.samples where service = $3',
-      // Services before version 3 of the schema write here.
-      'eventing.lag_samples': `select $3::text, at, pending, lag_seconds, waiting, failed, dead_letters, 0 from eventing.lag_samples where ${isOwner('$3')}`,
-    };
     const selects: string[] = [];
-    for (const [table, select] of Object.entries(tables))
-      if ((await this.database.columnsOf(table)).length > 0) selects.push(select);
+    if ((await this.database.columnsOf('eventing.samples')).length > 0)
+      selects.push(`select consumer, at, pending, lag_seconds, waiting, failed, dead_letters, unrouted
+                    from eventing.samples where service = $3`);
+    // Services before version 3 of the schema write here.
+    if ((await this.database.columnsOf('eventing.lag_samples')).length > 0)
+      selects.push(`select $3::text as consumer, at, pending, lag_seconds, waiting, failed, dead_letters, 0 as unrouted
+                    from eventing.lag_samples where ${isOwner('$3')}`);
     if (selects.length === 0) return [];
     return this.database.query({
       text: `select at, max(pending) as pending, max(lag) as "lagSeconds", sum(waiting)::int as waiting,
                sum(failed)::int as failed, sum(letters)::int as "deadLetters", sum(unrouted)::int as unrouted
-             from (select ${bucketOf('at')} as at, max(pending) as pending, max(lag) as lag, max(waiting) as waiting,
-                     sum(failed) as failed, sum(letters) as letters, sum(unrouted) as unrouted
-                   from (${selects.join(' union all ')}) as sample (consumer, at, pending, lag, waiting, failed, letters, unrouted)
+             from (select ${bucketOf('at')} as at, max(pending) as pending, max(lag_seconds) as lag, max(waiting) as waiting,
+                     sum(failed) as failed, sum(dead_letters) as letters, sum(unrouted) as unrouted
+                   from (${selects.join(' union all ')}) as sample
                    where at >= to_timestamp($1) group by 1, consumer) as of_consumer
              group by at`,
       values: [first, step, this.database.service],
@@ -123,7 +124,7 @@ interface LatencyCount {
   readonly handled: number;
 }
 
-/** A percentile in milliseconds, exact to 3 %. */
+/** A percentile in milliseconds, such as the median for `part` 0.5. It is the middle of a class, and so within 3 % of the exact value. */
 export const percentileOf = (counts: readonly LatencyCount[], part: number): number | null => {
   const known = counts
     .flatMap(({ latency, handled }) => (latency === null ? [] : [{ latency, handled }]))

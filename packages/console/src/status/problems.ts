@@ -3,7 +3,6 @@ import type { Problem } from '@ordermill/eventing';
 import {
   adviseCommand,
   countHeld,
-  isRateLimited,
   messageOf,
   MissingConsumers,
   readOldTransactionProblems,
@@ -11,13 +10,14 @@ import {
   readReportedProblems,
 } from '@ordermill/eventing/internal';
 import type { Application, Sources } from '../application.js';
-import { isJustSet } from '../consumers/timers.js';
 import { withoutTable } from '../database/errors.js';
 import type { ServiceDatabase } from '../database/service-database.js';
 import { readInTime } from '../database/services.js';
 import { counted, readLossProblems } from '../lost-events/findings.js';
 import type { LossChecker } from '../lost-events/loss-checker.js';
 import { failingHandlers } from '../retries/failing-handlers.js';
+import { lateTimers } from './late-timers.js';
+import { isSlowHandlerOf, parseHandlerTimeout, withoutDiscardCommand } from './library-messages.js';
 import { stalledQueues } from './stalled-queues.js';
 import { unknownService } from './unknown-service.js';
 
@@ -52,10 +52,9 @@ export const listProblems = async (
   return { data: results.flatMap(({ data }) => data), unavailable: results.flatMap(({ unavailable }) => unavailable) };
 };
 
-/** A handler within its timeout, and the work behind it, are only warnings. If it hangs, `handler_timeout` follows. */
+/** Where every handler has a timeout, a slow handler and the queue behind it are only warnings, because a handler that hangs will time out. */
 const tolerateSlowHandlers = (problems: readonly SystemProblem[]): readonly SystemProblem[] => {
-  const hasSlowHandler = (consumer: string): boolean =>
-    problems.some(({ code, message }) => code === 'slow_handler' && message.startsWith(`A handler of ${consumer} `));
+  const hasSlowHandler = (consumer: string): boolean => problems.some((problem) => isSlowHandlerOf(consumer, problem));
   return problems.map((problem) => {
     const isTolerated = problem.code === 'slow_handler' || (problem.code === 'queue_stalled' && hasSlowHandler(problem.service));
     return isTolerated ? { ...problem, severity: 'warning' } : problem;
@@ -74,6 +73,7 @@ export const readProblems = async (
       service,
       code,
       severity: 'error',
+      // An operator in a hurry runs the command that is printed, and after a discard an order could stay without its payment for ever.
       message: withoutDiscardCommand(message),
     })),
     ...(await readOnlyDatabase(database)),
@@ -89,13 +89,13 @@ export const readProblems = async (
   ];
 };
 
-/** What `status()` of the service reports, except for held subjects and timers, about which the console knows more. */
+/** What the library's `status()` would report. Held subjects and timers are left out, because the console has better checks for them. */
 const problemsOfStatus = async (database: ServiceDatabase, namespace: string): Promise<readonly Problem[]> => {
   const { service } = database;
   return [
     ...(await problemsOfRelay(database)),
     ...(await problemsOfInstances(database)),
-    // As in `status()`, a failure is left out: earlier schemas lack the functions, and a role may lack the right to call them.
+    // As in `status()`, a failure of this check is ignored: earlier schemas lack the functions, and a role may lack the right to call them.
     ...(await new MissingConsumers({ database, service }, namespace).problems().catch(() => [])),
     ...(await readOldTransactionProblems(database).catch(withoutTable)),
   ];
@@ -111,7 +111,8 @@ const problemsOfRelay = async (database: ServiceDatabase): Promise<readonly Prob
       'An instance was running within the last 30 seconds, but its events are not being published. Check its log and its other problems.';
     return [...others, { code: 'no_relay', message }];
   }
-  // In a long shared log, the search for events gives up without having found one.
+  // In a long shared log, the library stops searching for unpublished events and assumes that there are some. That is no reason to tell an
+  // operator to start a service that the database does not know.
   const isOnlyGuess = (await unknownService(database)).length > 0 && (await database.relay()).lagSeconds === 0;
   return isOnlyGuess ? others : problems;
 };
@@ -123,23 +124,20 @@ const problemsOfInstances = async (database: ServiceDatabase): Promise<readonly 
   return current;
 };
 
-/** An instance reports a timeout for 150 seconds, because it does not learn that another instance has handled the retry. */
-const isHandledTimeout = async (database: ServiceDatabase, { code, message }: Problem): Promise<boolean> => {
-  if (code !== 'handler_timeout') return false;
-  const [, consumer, eventId] = /^A handler of (\S+) was given up on \S+ (\S+) \(subject /.exec(message) ?? [];
+/** Whether a timed-out event has been handled since. Its instance keeps reporting it for 150 seconds if another instance handled the retry. */
+const isHandledTimeout = async (database: ServiceDatabase, problem: Problem): Promise<boolean> => {
+  const timeout = parseHandlerTimeout(problem);
+  if (!timeout) return false;
   const rows = await database.queryOptional({
     text: `select 1 from ${await database.handledMessages()} where service = $1 and id = $2 and handled_at > now() - interval '3 minutes'
            union all
            select 1 from eventing.fired_timers where consumer = $1 and id::text = $2 and fired_at > now() - interval '3 minutes'`,
-    values: [consumer, eventId],
+    values: [timeout.consumer, timeout.eventId],
   });
   return rows.length > 0;
 };
 
-/** An operator in a hurry runs the command that is printed. After this one, an order could stay without its payment for ever. */
-const withoutDiscardCommand = (message: string): string => message.replace(/ To lose the event instead, run: .*$/s, '');
-
-/** The console may have been given a read-only role or a replica on purpose. A relay that renews its lease shows that the service can write. */
+/** The console may use a read-only role or a replica on purpose, so this is a problem only if the service's relay cannot renew its lease either. */
 const readOnlyDatabase = async (database: ServiceDatabase): Promise<readonly SystemProblem[]> => {
   const rows = await database.query({ text: `select 1 where current_setting('transaction_read_only') = 'on'` });
   if (rows.length === 0 || (await database.relay()).leading) return [];
@@ -157,11 +155,11 @@ const problemsOfConsumers = async (database: ServiceDatabase, namespace: string)
     found.push({ service: database.service, code: 'other_namespace', severity: 'error', message });
   }
   for (const { consumer } of consumers) {
-    const { subjects, events, parked } = await countHeld(database, consumer);
+    const { subjects, events, parked: letters } = await countHeld(database, consumer);
     if (subjects === 0) continue;
-    const advice = parked > 0 ? `Fix the cause, then redrive ${counted(parked, 'dead letter')}.` : 'The consumer will retry.';
+    const advice = letters > 0 ? `Fix the cause, then redrive ${counted(letters, 'dead letter')}.` : 'The consumer will retry.';
     const message = `Failures hold back ${counted(subjects, 'subject')} with ${counted(events, 'event')}. ${advice}`;
-    found.push({ service: consumer, code: 'subjects_held', severity: parked > 0 ? 'error' : 'warning', message });
+    found.push({ service: consumer, code: 'subjects_held', severity: letters > 0 ? 'error' : 'warning', message });
   }
   return found;
 };
@@ -175,48 +173,11 @@ const hiddenBroker = async (database: ServiceDatabase): Promise<readonly SystemP
 };
 
 const pausedConsumers = async (database: ServiceDatabase): Promise<readonly SystemProblem[]> =>
-  (await database.pauses()).map(({ consumer, until }) => ({
-    service: consumer,
-    code: 'consumer_paused',
-    severity: 'warning',
-    message: `Its events, timers and schedules are waiting, because it is paused until ${until ? `${until.toISOString().slice(0, 19).replace('T', ' ')} UTC` : 'it is resumed'}.`,
-  }));
-
-interface OverdueTimer {
-  readonly type: string;
-  readonly seconds: number;
-  readonly isClaimed: boolean;
-}
-
-/** A pause or a rate limit makes timers wait on purpose. While the service runs, a backlog that moves and a new timer are not late either. */
-const lateTimers = async (database: ServiceDatabase): Promise<readonly SystemProblem[]> => {
-  const { service } = database;
-  const isRunning = (await database.instances()).length > 0;
-  const [oldest] = await database.queryOptional<OverdueTimer>({
-    text: `select type, extract(epoch from now() - due)::int as seconds, coalesce(claimed_until > now(), false) as "isClaimed"
-           from eventing.timers where service = $1 and due < now() - interval '1 minute' and not ($2 and ${isJustSet})
-           order by due limit 1`,
-    values: [service, isRunning],
+  (await database.pauses()).map(({ consumer, until }) => {
+    const end = until ? `${until.toISOString().slice(0, 19).replace('T', ' ')} UTC` : 'it is resumed';
+    const message = `Its events, timers and schedules are waiting, because it is paused until ${end}.`;
+    return { service: consumer, code: 'consumer_paused', severity: 'warning', message };
   });
-  if (!oldest || (await database.pauses()).some(({ consumer }) => consumer === service)) return [];
-  if (await isRateLimited(database, service).catch(() => false)) return [];
-  if (isRunning && (await isBacklogMoving(database, oldest))) return [];
-  const message = `A timer of the type ${oldest.type} has been due for ${counted(oldest.seconds, 'second')}. Check that an instance is running, and that it has a handler that does not hang.`;
-  return [{ service, code: 'timers_late', severity: 'error', message }];
-};
-
-/**
- * Timers of other types count only while the oldest timer is claimed, because otherwise they may be passing a timer that no instance handles. A
- * timer's record has the time at which its transaction began, which for a slow handler can be a minute before its end.
- */
-const isBacklogMoving = async (database: ServiceDatabase, { type, isClaimed }: OverdueTimer): Promise<boolean> => {
-  const rows = await database.queryOptional({
-    text: `select 1 as found from eventing.fired_timers
-           where consumer = $1 and fired_at > now() - interval '2 minutes' and (type = $2 or $3) limit 1`,
-    values: [database.service, type, isClaimed],
-  });
-  return rows.length > 0;
-};
 
 /** Only a warning: a service may publish types that no other service needs. */
 const unroutedEvents = async (database: ServiceDatabase): Promise<readonly SystemProblem[]> => {

@@ -25,7 +25,7 @@ export const systemRoutes = (
   { broker, application, namespace, readOnly }: System,
 ): Routes => {
   const activities = new Map(databases.map((database) => [database, new Activity(database)]));
-  const waitingFor = async (database: ServiceDatabase): Promise<number | null> => {
+  const countWaiting = async (database: ServiceDatabase): Promise<number | null> => {
     const queues = (await readQueues(broker, [database]).catch(() => [])).filter(({ role }) => role === 'events');
     return queues.length === 0 ? null : queues.reduce((sum, { ready }) => sum + ready, 0);
   };
@@ -42,7 +42,7 @@ export const systemRoutes = (
       const { results, unavailable } = await readAll(databasesOf(databases, query.service), async (database) => {
         const [relay, waiting, activity] = await Promise.all([
           database.relay(),
-          waitingFor(database),
+          countWaiting(database),
           activities.get(database)?.read(query.minutes),
         ]);
         const { pending, lagSeconds } = relay;
@@ -73,18 +73,18 @@ export const systemRoutes = (
     },
     listProjections: ({ query }) => listFrom(databases, query, (database) => database.projections()),
     rebuildProjection: async ({ params, query, user }) => {
-      const database = await databaseWith(databasesOf(databases, query.service), params.name);
+      const database = await findProjectionOwner(databasesOf(databases, query.service), params.name);
       return database.requestRebuild(params.name, user.userId);
     },
     cancelRebuild: async ({ params, query }) => {
-      const database = await databaseWith(databasesOf(databases, query.service), params.name);
+      const database = await findProjectionOwner(databasesOf(databases, query.service), params.name);
       return database.cancelRebuild(params.name);
     },
   });
 };
 
-/** The database of the service that has a projection. */
-const databaseWith = async (databases: readonly ServiceDatabase[], projection: string): Promise<ServiceDatabase> => {
+/** Finds the database of the one service that has a projection with this name. */
+const findProjectionOwner = async (databases: readonly ServiceDatabase[], projection: string): Promise<ServiceDatabase> => {
   const { results, unavailable } = await readAll(databases, async (database) => ({
     database,
     all: await database.projections(),

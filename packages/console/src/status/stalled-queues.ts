@@ -5,7 +5,7 @@ import type { ServiceDatabase } from '../database/service-database.js';
 import { holdsOldEvent } from '../lost-events/findings.js';
 import type { LossChecker } from '../lost-events/loss-checker.js';
 
-/** A consumer that has been running for a minute, and has had no reason to hold back its work. */
+/** A consumer that has run for a minute, and in that minute was not paused or rate-limited, and had no failed attempts. */
 interface ActiveConsumer {
   readonly consumer: string;
   /** Whether it belongs to one of the shop's own services, which handle one batch after another. */
@@ -24,7 +24,7 @@ export const stalledQueues = async (database: ServiceDatabase, checker: LossChec
     const { consumer, hasOldWork, handlesBatches } = active;
     const isWaiting = hasOldWork || (handlesBatches && (await holdsOldEvent(checker, database, consumer)));
     if (!isWaiting || (await hasFinishedWork(database, active))) continue;
-    // Postponing an event moves the queue, but leaves no other trace.
+    // A handler that postpones its events is working, although the inbox shows nothing of it.
     const [counts] = await countQueues(database, [consumer]);
     if (counts?.postponed) continue;
     const message =
@@ -34,7 +34,10 @@ export const stalledQueues = async (database: ServiceDatabase, checker: LossChec
   return problems;
 };
 
-/** Samples are taken every 15 seconds, so five of them span a minute. A consumer whose attempts fail is moving its work to the retries. */
+/**
+ * A service samples its queue every 15 seconds, so five samples span a minute. The queue has not moved if none of them is empty and the newest
+ * is the longest. A consumer with failed attempts is left out, because it has not stalled: it is moving its work to the retries.
+ */
 const readActiveConsumers = (database: ServiceDatabase): Promise<readonly ActiveConsumer[]> =>
   database.queryOptional({
     text: `select consumer, running.handles_batches as "handlesBatches",
@@ -72,7 +75,7 @@ const hasFinishedWork = async (database: ServiceDatabase, { consumer, handlesBat
     text: `select 1 as found
            where exists (select from ${await database.handledMessages()} where service = $1 and handled_at > now() - $2::interval)
               or ($3 and exists (select from eventing.fired_timers where consumer = $1 and fired_at > now() - $2::interval))`,
-    // Timers of the shop's services do not share the slots of their events.
+    // The shop's services run timers apart from events, so there a fired timer does not show that events are moving.
     values: [consumer, handlesBatches ? '1 minute' : '2 minutes', !handlesBatches],
   });
   return rows.length > 0;

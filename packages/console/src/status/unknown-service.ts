@@ -5,7 +5,7 @@ import { isOfService } from '../database/tables.js';
 import type { Broker } from '../queues/broker.js';
 
 /** The log and the inbox have no index on the service, so only their newest rows are searched. */
-const mostSearched = 10_000;
+const maxSearchedRows = 10_000;
 
 /** Finds names and URLs that lead nowhere. Never rejects. */
 export const listStartWarnings = async (
@@ -48,7 +48,7 @@ const hasOtherRows = async (database: ServiceDatabase): Promise<boolean> => {
     text: `select exists (select from (select service from eventing.event_log order by position desc limit $2) newest where service = $1)
              or exists (select from (select service from eventing.inbox order by handled_at desc limit $2) newest where ${isOfService('$1')})
              or exists (select from eventing.timers where service = $1) as found`,
-    values: [database.service, mostSearched],
+    values: [database.service, maxSearchedRows],
   });
   return row?.found === true || (await database.consumers()).length > 0;
 };
