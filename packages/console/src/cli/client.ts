@@ -53,6 +53,7 @@ const firstSet = (...values: readonly (string | undefined)[]): string | undefine
 
 const hostOf = (host = ''): string => (['', '0.0.0.0', '::'].includes(host) ? '127.0.0.1' : host);
 
+/** Finds an admin's token in a list such as `TOKEN=USER:ROLE,TOKEN=USER:ROLE`. */
 const adminToken = (tokens = ''): string | undefined =>
   tokens
     .split(',')
@@ -90,25 +91,27 @@ interface Page<Item> {
   readonly unavailable?: readonly string[];
 }
 
-const milliseconds = { answer: 60_000, answerAfterInterrupt: 5_000, betweenPolls: 200, longestSilence: 60_000 };
+const milliseconds = { answer: 60_000, answerAfterInterrupt: 5_000, betweenPolls: 200, maxSilence: 60_000 };
 
 /** Calls operations of the API. Every failure is an ApiFailure. */
 export class Client {
-  /** With `namespace`, no operation is called on a console for another one. */
+  private isNamespaceChecked = false;
+
+  /** With `namespace`, the first call checks that the console serves that namespace, and fails otherwise. */
   constructor(
     private readonly url: string,
     private readonly token: string,
     private readonly interrupted: AbortSignal,
-    private namespace?: string,
+    private readonly namespace?: string,
   ) {}
 
-  /** Resolves with the parsed response. An interrupt ends only operations that read. */
+  /** Resolves with the parsed response. Ctrl-C aborts only a GET, so that the outcome of a change is always known. */
   async call<Params extends z.ZodObject, Query extends z.ZodObject, Body extends z.ZodType, Answer extends z.ZodType>(
     operation: Operation<Params, Query, Body>,
     answer: Answer,
     { params = {} as z.input<Params>, query = {} as z.input<Query>, body }: Input<Params, Query, Body> = {},
   ): Promise<z.output<Answer>> {
-    if (this.namespace !== undefined) await this.expectNamespace(this.namespace);
+    if (this.namespace !== undefined && !this.isNamespaceChecked) await this.expectNamespace(this.namespace);
     const path = operation.path.replaceAll(/\{(\w+)\}/g, (_, name: string) => encodeURIComponent(String(params[name])));
     const search = new URLSearchParams();
     for (const [name, value] of Object.entries(query as Texts)) if (value !== undefined) search.set(name, value);
@@ -149,7 +152,7 @@ export class Client {
       throw new CommandFailure(
         `${this.url} serves the namespace ${found}. Start a console with --namespace ${wanted}, and pass its address with --url.`,
       );
-    this.namespace = undefined;
+    this.isNamespaceChecked = true;
   }
 
   private async request(method: Operation['method'], path: string, body: unknown): Promise<string> {
@@ -230,10 +233,11 @@ export const follow = async <State>(
       await pause(milliseconds.betweenPolls);
       try {
         state = await load();
-        [answeredAt, silence] = [performance.now(), undefined];
+        answeredAt = performance.now();
+        silence = undefined;
       } catch (error) {
         const isSilent = error instanceof ApiFailure && error.isTemporary;
-        if (!isSilent || performance.now() - answeredAt > milliseconds.longestSilence) throw error;
+        if (!isSilent || performance.now() - answeredAt > milliseconds.maxSilence) throw error;
         silence = error.message;
       }
     }

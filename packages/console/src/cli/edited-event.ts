@@ -27,32 +27,37 @@ export const editedEvent = async (session: Session, id: string, file: string): P
   await writeFile(draft, before, { mode: 0o600 });
   const options = { shell: true, stdio: 'inherit', env: { ...session.env, ORDERMILL_EVENT: draft } } as const;
   const [code] = (await once(spawn(`${editor} "$ORDERMILL_EVENT"`, options), 'close')) as [number | null];
-  // A draft that cannot be read stays, and the error names it.
-  const event = code !== 0 || before.equals(await readFile(draft)) ? undefined : parseEvent(await readText(draft), draft);
+  const isEdited = code === 0 && !before.equals(await readFile(draft));
+  // If the draft is not valid, this throws before it is removed. The error names the file, so the operator's work is not lost.
+  const event = isEdited ? parseEvent(await readText(draft), draft) : undefined;
   await rm(directory, { recursive: true, force: true });
-  if (!event) throw new CommandFailure(`${code === 0 ? 'The event was not changed' : `${editor} failed`}. Nothing was sent.`);
-  return event;
+  if (event) return event;
+  const cause = code === 0 ? 'The event was not changed' : `${editor} failed`;
+  throw new CommandFailure(`${cause}. Nothing was sent.`);
 };
 
-/** Reads UTF-8 and UTF-16, with or without a byte-order mark. The bytes of other encodings have several meanings. */
+/** Reads UTF-8 and UTF-16, with or without a byte-order mark. Other encodings are refused, because they cannot be told apart. */
 const readText = async (file: string): Promise<string> => {
   const bytes = await readFile(file).catch((error: unknown) => {
     throw new CommandFailure(`--edit: ${messageOf(error)}`);
   });
-  // JSON begins with a character of ASCII, which has a zero byte in UTF-16.
-  const start = bytes.toString('hex', 0, 2);
-  const encoding = /^(?:fffe|..00)/.test(start) ? 'utf-16le' : /^(?:feff|00)/.test(start) ? 'utf-16be' : 'utf-8';
+  const encoding = detectEncoding(bytes);
   try {
     return new TextDecoder(encoding, { fatal: true }).decode(bytes);
   } catch {
-    const line =
-      bytes
-        .toString('latin1')
-        .split('\n')
-        .findIndex((text) => !isUtf8(Buffer.from(text, 'latin1'))) + 1;
+    const lines = bytes.toString('latin1').split('\n');
+    const line = lines.findIndex((text) => !isUtf8(Buffer.from(text, 'latin1'))) + 1;
     const cause = encoding === 'utf-8' ? `is not UTF-8: line ${line} seems to be Windows-1252 ("ANSI")` : 'is damaged UTF-16';
     throw new CommandFailure(`${file} ${cause}. Save it as UTF-8. Nothing was sent.`);
   }
+};
+
+/** UTF-16 shows in its byte-order mark, or in a zero byte, because JSON begins with an ASCII character. */
+const detectEncoding = (bytes: Buffer): 'utf-8' | 'utf-16le' | 'utf-16be' => {
+  const firstTwo = bytes.toString('hex', 0, 2);
+  if (firstTwo === 'fffe' || bytes[1] === 0) return 'utf-16le';
+  if (firstTwo === 'feff' || bytes[0] === 0) return 'utf-16be';
+  return 'utf-8';
 };
 
 const parseEvent = (text: string, file: string): Event => {
@@ -66,7 +71,10 @@ const parseEvent = (text: string, file: string): Event => {
   throw new CommandFailure(`${file} is not a JSON object. Nothing was sent.`);
 };
 
-/** Editors show lines. Node 20 names only the position, and that counts from the first visible character. */
+/**
+ * Adds the line to an error of `JSON.parse`, such as "… at position 12". Node 20 names no line, and the line of later versions is wrong here,
+ * because the text was trimmed before it was parsed.
+ */
 const withLine = (message: string, text: string): string =>
   message.replace(/(?<=position )(\d+)(?: \(line .*\))?$/, (_, position: string) => {
     const before = text.slice(0, text.search(/\S/) + Number(position));

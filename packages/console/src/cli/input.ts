@@ -14,23 +14,26 @@ export const code = (value: string): string => value.trim().replaceAll(/[\p{Pd}\
 /** Reads a subject or a user id. Their dashes and letter case have a meaning. */
 export const trimmed = (value: string): string => value.trim();
 
-/** Returns the arguments with commands and options as the program spells them. Their values stay as they are. */
+/** Corrects the spelling of commands and options, so that `Dead–Letters —Limit=5` becomes `dead-letters --limit=5`. Values stay as they are. */
 export const cleanArguments = (program: Command, args: readonly string[]): string[] => {
   let command = program;
-  let values = 0;
+  let valuesAhead = 0;
   return args.map((arg) => {
-    if (values > 0) {
-      values -= 1;
+    if (valuesAhead > 0) {
+      valuesAhead -= 1;
       return arg;
     }
-    if (arg === '--') values = Infinity;
+    if (arg === '--') valuesAhead = Infinity;
     const [written = ''] = arg.split('=', 1);
+    const attachedValue = arg.slice(written.length);
     const name = code(written).toLowerCase().replace(/^-+/, '--');
     const option = [...program.options, ...command.options].find(({ long }) => long === name);
-    if (option?.required && written === arg) values = 1;
-    const next = command.commands.find((each) => each.name() === name);
-    command = next ?? command;
-    return option || next || name === '--help' ? name + arg.slice(written.length) : arg;
+    // In Commander, `required` means that the option takes a value.
+    if (option?.required && attachedValue === '') valuesAhead = 1;
+    const subcommand = command.commands.find((each) => each.name() === name);
+    command = subcommand ?? command;
+    const isKnown = option !== undefined || subcommand !== undefined || name === '--help';
+    return isKnown ? name + attachedValue : arg;
   });
 };
 

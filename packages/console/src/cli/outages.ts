@@ -1,5 +1,6 @@
 // When a server is down, every service reports it, and so does every check that finds waiting work. This puts each outage into two lines.
 import { serviceOf } from '../dead-letters/dead-letters.js';
+import { isBrokerDown, parseDatabaseError } from './api-messages.js';
 
 /** A problem or a warning of `status`. */
 export interface Finding {
@@ -11,7 +12,7 @@ export interface Finding {
 
 export const formatFinding = ({ service, message }: Finding): string => (service ? `${service}: ${message}` : message);
 
-/** What a service also shows while it has lost a server. Their own advice, such as to start an instance, would not help then. */
+/** A service that has lost a server also shows these problems. They are hidden then, because their advice would not help. */
 const consequenceCodes = new Set([
   'approval_overdue',
   'consumer_detached',
@@ -38,6 +39,7 @@ export const summarizeOutages = (
       ({ service = '', code }) => consequenceCodes.has(code) && services.has(serviceOf(service)),
     );
     others = others.filter((finding) => !causes.includes(finding) && !consequences.includes(finding));
+    // The console's own finding describes the outage best, because it is about the server and not about one service.
     const ofConsole = causes.find(isOfConsole);
     const [first] = causes;
     lines.push(ofConsole ? ofConsole.message : formatFinding(first));
@@ -52,16 +54,13 @@ export const summarizeOutages = (
 /** The API lists the console's own check of RabbitMQ under a service, but it is about the server. */
 const isOfConsole = ({ service, code }: Finding): boolean => service === undefined || code === 'broker_unavailable';
 
-const isBrokerDown = ({ code, message }: Finding): boolean =>
-  code === 'broker_unavailable' && message.startsWith('RabbitMQ cannot be reached');
-
 /** The findings that report the same outage. */
 type Causes = readonly [Finding, ...Finding[]];
 
 const groupCauses = (findings: readonly Finding[]): readonly Causes[] => {
   const isDown = findings.some(isBrokerDown);
   const nameOutage = ({ code, message }: Finding): string | undefined => {
-    if (code === 'database_unavailable') return `PostgreSQL: ${parseReason(message)}`;
+    if (code === 'database_unavailable') return `PostgreSQL: ${parseDatabaseError(message)}`;
     if (!code.startsWith('broker_')) return undefined;
     // All services share the broker, but each can have lost it with another error.
     if (isDown) return 'RabbitMQ is down';
@@ -76,9 +75,6 @@ const groupCauses = (findings: readonly Finding[]): readonly Causes[] => {
   }
   return [...groups.values()];
 };
-
-/** The server's own error, from a message such as "It cannot write to its database: REASON. Check PostgreSQL." */
-const parseReason = (message: string): string => /: (.*?)\.(?: Check .*| \(\d+\))?$/s.exec(message)?.[1] ?? message;
 
 /** A service that started while RabbitMQ was down may report only that it is not attached. */
 const listAffected = (causes: readonly Finding[], findings: readonly Finding[]): ReadonlySet<string> => {

@@ -85,12 +85,12 @@ export const count = (value: number, noun: string): string => `${numberText(valu
 /** `2026-11-21 08:00:00Z` */
 export const timeText = (isoTime: string): string => `${isoTime.slice(0, 19).replace('T', ' ')}Z`;
 
-const longestLine = 80;
+const maxLineLength = 80;
 
 /** The first line of an error, at most 80 characters. */
 export const firstLine = (text: string): string => {
   const [line = ''] = text.split('\n', 1);
-  return line.length > longestLine ? `${line.slice(0, longestLine - 1)}…` : line;
+  return line.length > maxLineLength ? `${line.slice(0, maxLineLength - 1)}…` : line;
 };
 
 export interface Progress {

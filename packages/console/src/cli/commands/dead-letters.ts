@@ -70,12 +70,10 @@ export const addDeadLetterCommands = (program: Command, connect: () => Session):
     .option('--all', 'all dead letters')
     .option('--dry-run', 'only count the dead letters')
     .addOption(
-      new Option('--limit <n>', `only the oldest n dead letters, at most ${numberText(maxLettersAtOnce)}`).argParser(
-        upToAThousand,
-      ),
+      new Option('--limit <n>', `only the oldest n dead letters, at most ${numberText(maxLettersAtOnce)}`).argParser(parseLimit),
     )
     .addOption(
-      new Option('--rate <n>', 'dead letters per second (default: as fast as possible)').argParser(rate).conflicts('limit'),
+      new Option('--rate <n>', 'dead letters per second (default: as fast as possible)').argParser(parseRate).conflicts('limit'),
     )
     .option('--edit <file>', 'send the event in this JSON file instead of the event of the dead letter; - opens an editor')
     .option('--force', 'include dead letters older than the redrive window, whose events may then be handled twice')
@@ -117,15 +115,16 @@ const withConditions = (command: Command): Command =>
       new Option('--failed-after <time>', 'only dead letters that failed since this time or age, such as 90m').argParser(time),
     );
 
-const upToAThousand = (value: string): number => {
+const parseLimit = (value: string): number => {
   const limit = wholeNumber(value);
   if (limit > maxLettersAtOnce)
     throw new InvalidArgumentError(`It must be at most ${maxLettersAtOnce}. To select more, omit this option.`);
   return limit;
 };
 
-const rate = (value: string): number => {
-  const number = /^\d{1,5}\.\d{3}$/.test(value) ? Number(value) : numberIn(value); // a point is always the decimal point here
+const parseRate = (value: string): number => {
+  // `numberIn` refuses `1.500` as ambiguous, but in a rate the point is always the decimal point.
+  const number = /^\d{1,5}\.\d{3}$/.test(value) ? Number(value) : numberIn(value);
   if (!(number >= 0.1 && number <= 10_000)) throw new InvalidArgumentError('It must be a number from 0.1 to 10000.');
   return number;
 };
@@ -219,13 +218,15 @@ const redriveSome = async (session: Session, body: z.input<typeof redriveManyBod
   const outcome = await session.client.call(operations.redriveDeadLetters, redriveManyResponse, { body });
   const { matched, redriven, tooOld } = outcome;
   warnTooOld(session, tooOld);
-  const [verb, letters] = body.dryRun ? ['Would send', Math.min(matched, body.limit ?? matched)] : ['Sent', redriven];
+  const verb = body.dryRun ? 'Would send' : 'Sent';
+  const letters = body.dryRun ? Math.min(matched, body.limit ?? matched) : redriven;
   printResult(session, outcome, [`${verb} ${numberText(letters)} of ${count(matched, 'dead letter')}.`]);
   expectAll(outcome);
 };
 
-// Some events become dead letters again at once. The API counts them every 2 seconds. Others fail after minutes of retries, which is too long to wait.
-const pollsAfterEnd = 15;
+// After a job has ended, the command polls for three more seconds, to count the events that fail again at once. The API counts them every two
+// seconds. Events that fail after minutes of retries are too late to wait for.
+const maxPollsAfterEnd = 15;
 
 /** Starts a job, follows it, and stops it when the command is interrupted. */
 const redriveAll = async (session: Session, body: z.input<typeof redriveJobBody>): Promise<void> => {
@@ -233,10 +234,16 @@ const redriveAll = async (session: Session, body: z.input<typeof redriveJobBody>
   const started = await client.call(operations.startRedrive, redriveJob, { body });
   const params = { id: started.id };
   warnTooOld(session, started.tooOld);
-  let polls = 0;
+  let pollsAfterEnd = 0;
+  const countPollAndDecide = ({ status, sent, failedAgain }: RedriveJob): boolean => {
+    if (status === 'running') return false;
+    if (failedAgain >= sent) return true;
+    pollsAfterEnd += 1;
+    return pollsAfterEnd > maxPollsAfterEnd;
+  };
   let job = await follow(session, started, {
     load: () => client.call(operations.getRedrive, redriveJob, { params }),
-    isOver: ({ status, sent, failedAgain }) => status !== 'running' && (failedAgain >= sent || (polls += 1) > pollsAfterEnd),
+    isOver: countPollAndDecide,
     progressOf: ({ sent, total, failedAgain, error }) => ({
       label: error ?? `sent, ${numberText(failedAgain)} failed again`,
       done: sent,
@@ -254,10 +261,8 @@ const redriveAll = async (session: Session, body: z.input<typeof redriveJobBody>
 };
 
 const summaryOf = ({ status, sent, total, failedAgain }: RedriveJob): string => {
-  const facts = `sent ${numberText(sent)} of ${count(total, 'dead letter')}, ${numberText(failedAgain)} failed again`;
-  return status === 'stopped'
-    ? `Stopped: ${facts}. The same command sends the rest.`
-    : `${facts[0]?.toUpperCase()}${facts.slice(1)}.`;
+  const counts = `${numberText(sent)} of ${count(total, 'dead letter')}, ${numberText(failedAgain)} failed again`;
+  return status === 'stopped' ? `Stopped: sent ${counts}. The same command sends the rest.` : `Sent ${counts}.`;
 };
 
 const warnTooOld = (session: Session, letters: number): void => {
@@ -293,7 +298,7 @@ const discard = async (session: Session, id: string | undefined, options: Discar
   }
   if (!isSelected) throw new CommandFailure('Choose the dead letters: pass an id, or a condition such as --type.');
 
-  // Does not discard dead letters that arrive after the question.
+  // The time is fixed now, so that dead letters which arrive after the question are not discarded.
   const { failedBefore = new Date().toISOString() } = conditions;
   const post = (body: { readonly limit?: number; readonly dryRun?: true }) =>
     session.client.call(operations.discardDeadLetters, discardManyResponse, { body: { ...conditions, failedBefore, ...body } });

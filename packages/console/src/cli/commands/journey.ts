@@ -33,8 +33,7 @@ const showJourney = async (session: Session, order: string, { data }: JourneyOpt
 };
 
 const journeyLines = (journey: JourneyResponse, withData: boolean): readonly string[] => {
-  const { orderId, order, correlationId, events, timers, firedTimers = [], retries = [], deadLetters, operations } = journey;
-  const summary = order ? `  ${order.userId}  ${order.amount} ${order.currency}  ${order.status}` : '';
+  const { order, correlationId, events, timers, firedTimers = [], retries = [], deadLetters, operations } = journey;
   const isFlow = correlationId !== undefined && !order;
   const rows = events.map((event) => [
     event.time.replace('T', ' '),
@@ -55,11 +54,7 @@ const journeyLines = (journey: JourneyResponse, withData: boolean): readonly str
     error === undefined ? [] : [[timeText(at), letterId, eventType, firstLine(error)]],
   );
   return [
-    order
-      ? `Order ${numberOf(orderId)}  ${orderId}${summary}`
-      : isFlow
-        ? `Correlation id ${correlationId}`
-        : `Subject ${orderId}`,
+    titleOf(journey),
     '',
     head,
     ...lines.flatMap((line, index) => (withData ? [line, ...indentedJson(events[index]?.data)] : [line])),
@@ -72,12 +67,17 @@ const journeyLines = (journey: JourneyResponse, withData: boolean): readonly str
   ];
 };
 
+const titleOf = ({ orderId, order, correlationId }: JourneyResponse): string => {
+  if (order) return `Order ${numberOf(orderId)}  ${orderId}  ${order.userId}  ${order.amount} ${order.currency}  ${order.status}`;
+  return correlationId === undefined ? `Subject ${orderId}` : `Correlation id ${correlationId}`;
+};
+
 /** `payment 12 ms`, `payment 1,012 ms (2 tries)`, `payment dead letter (5 tries)`, `payment waiting` */
 const deliveryText = ({ service, status, running, latencyMs, tries }: DeliveryResponse): string => {
   if (running) return `${service} running`;
-  const outcome =
-    status === 'handled' && latencyMs !== null ? `${numberText(latencyMs)} ms` : status === 'dead' ? 'dead letter' : status;
-  return `${service} ${outcome}${tries !== null && tries > 1 ? ` (${tries} tries)` : ''}`;
+  const attempts = tries !== null && tries > 1 ? ` (${tries} tries)` : '';
+  if (status === 'handled' && latencyMs !== null) return `${service} ${numberText(latencyMs)} ms${attempts}`;
+  return `${service} ${status === 'dead' ? 'dead letter' : status}${attempts}`;
 };
 
 const indentedJson = (value: unknown): readonly string[] =>

@@ -69,9 +69,8 @@ const republish = async (session: Session, { type: types, follow: isFollowing, .
       })
     : started;
   const oldest = last.oldest === null ? '' : `, the oldest from ${timeText(last.oldest)}`;
-  printResult(session, last, [
-    `${isFollowing ? `Sent ${sentOf(last)}` : `Replay ${id} sends ${count(last.total, 'event')}`} to ${to}${oldest}.`,
-  ]);
+  const outcome = isFollowing ? `Sent ${sentOf(last)}` : `Replay ${id} sends ${count(last.total, 'event')}`;
+  printResult(session, last, [`${outcome} to ${to}${oldest}.`]);
   if (last.deletedUntil !== null)
     warn(session, `Retention has deleted events of ${service} up to ${timeText(last.deletedUntil)}. They are not sent.`);
   if (interrupted.aborted) warn(session, `The replay continues. To stop it: ${session.programName} replays stop ${id}`);

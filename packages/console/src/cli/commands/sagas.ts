@@ -49,14 +49,14 @@ export const addSagaCommands = (program: Command, connect: () => Session): void 
 const withName = (command: Command): Command => command.argument('<saga>', 'SERVICE.NAME', code);
 const withSubject = (command: Command): Command => withName(command).argument('<subject>', 'subject from the list');
 
-const mostCounted = 10_000;
+const maxCounted = 10_000;
 
 const countSagas = async (session: Session, query: { readonly service?: string }): Promise<void> => {
   const list = await session.client.call(sagaOperations.countSagas, sagaCountList, { query });
   const rows = list.data.map(({ consumer, step, count, oldest }) => [
     consumer,
     step,
-    count < mostCounted ? count : `${numberText(count)}+`,
+    count < maxCounted ? count : `${numberText(count)}+`,
     timeText(oldest),
   ]);
   printList(session, list, 'sagas', tableOf(['SAGA', 'STEP', 'COUNT', 'OLDEST SINCE'], rows));

@@ -1,4 +1,4 @@
-import { controlOperations, scheduleList } from '@ordermill/contracts/library';
+import { controlOperations, scheduleList, type ScheduleResponse } from '@ordermill/contracts/library';
 import type { Command } from 'commander';
 import { z } from 'zod';
 import type { Session } from '../client.js';
@@ -35,7 +35,7 @@ const listSchedules = async (session: Session, query: { readonly service?: strin
     timeZone,
     lastRunAt && timeText(lastRunAt),
     nextRunAt === null || dormant ? null : timeText(nextRunAt),
-    Object.entries({ dormant, running, paused }).find(([, applies]) => applies)?.[0] ?? 'waiting',
+    stateOf({ dormant, running, paused }),
     error && firstLine(error),
   ]);
   printList(
@@ -44,4 +44,10 @@ const listSchedules = async (session: Session, query: { readonly service?: strin
     'schedules',
     tableOf(['CONSUMER', 'NAME', 'PATTERN', 'ZONE', 'LAST RUN', 'NEXT RUN', 'STATE', 'ERROR'], rows),
   );
+};
+
+const stateOf = ({ dormant, running, paused }: Pick<ScheduleResponse, 'dormant' | 'running' | 'paused'>): string => {
+  if (dormant) return 'dormant';
+  if (running) return 'running';
+  return paused ? 'paused' : 'waiting';
 };

@@ -12,6 +12,7 @@ import {
 } from '@ordermill/contracts/library';
 import { type Command, CommanderError } from 'commander';
 import { serviceOf } from '../../dead-letters/dead-letters.js';
+import { classifyFailure, repeatsProblem } from '../api-messages.js';
 import { ApiFailure, type Session } from '../client.js';
 import { type Finding, formatFinding, summarizeOutages } from '../outages.js';
 import { count, printResult, tableOf } from '../terminal.js';
@@ -122,11 +123,7 @@ const readSystem = async ({ client }: Session): Promise<Readings> => {
   };
 };
 
-const describeFailure = ({ message }: ApiFailure): Finding => {
-  if (message.startsWith('RabbitMQ ')) return { code: 'broker_unavailable', message };
-  if (message.startsWith('No database can be read')) return { code: 'database_unavailable', message };
-  return { code: 'request_failed', message };
-};
+const describeFailure = ({ message }: ApiFailure): Finding => ({ code: classifyFailure(message), message });
 
 /** Causes come before their symptoms, so that the first line is the one to act on. */
 const judge = (readings: Readings, programName: string): Status => {
@@ -138,11 +135,12 @@ const judge = (readings: Readings, programName: string): Status => {
     ...problem,
     message: problem.message + adviseOn(problem, programName),
   });
-  const reported = readings.reported.filter(({ code }) => code !== 'relay_behind'); // the lag shows it earlier
+  // `findSymptoms` reports a relay that is behind, and does so sooner than the API.
+  const reported = readings.reported.filter(({ code }) => code !== 'relay_behind');
   const errors = reported.filter(({ severity }) => severity === 'error');
   const problems = [
     ...errors.filter(isBrokenLink).map(describe),
-    ...failures.filter((failure) => !errors.some(({ message }) => failure.message.startsWith(message))),
+    ...failures.filter((failure) => !errors.some((problem) => repeatsProblem(failure, problem))),
     ...stopped.map(({ service }) => ({ service, code: 'no_relay', message: 'not running. Start the service.' })),
     ...services.flatMap((service) => findSymptoms(service, readings, programName)),
     ...errors.filter((problem) => !isBrokenLink(problem)).map(describe),
@@ -191,8 +189,10 @@ const summarize = (service: string, { relays, queues = [], timers, unavailable }
   };
 };
 
+/** Whether the problem is about the connection to a database, to RabbitMQ or to a service. */
 const isBrokenLink = ({ code }: SystemProblem): boolean =>
-  /^(?:database|broker|service)_|^(?:wrong_service|consumer_detached)$/.test(code);
+  ['database_', 'broker_', 'service_'].some((prefix) => code.startsWith(prefix)) ||
+  ['wrong_service', 'consumer_detached'].includes(code);
 
 const hasError = ({ reported }: Readings, consumer: string, ...codes: readonly string[]): boolean =>
   reported.some(({ service, code, severity }) => service === serviceOf(consumer) && severity === 'error' && codes.includes(code));
@@ -201,7 +201,7 @@ const hasError = ({ reported }: Readings, consumer: string, ...codes: readonly s
 const isCutOff = (readings: Readings, consumer: string): boolean =>
   hasError(readings, consumer, 'database_unavailable', 'broker_disconnected', 'consumer_detached', 'service_unready');
 
-/** A service without a queue handles no events. It runs while a process publishes its events. */
+/** A service without handlers has no consumers to count, so only a relay without a leader shows that it has stopped. */
 const hasStopped = ({ service, leading }: RelayResponse, readings: Readings): boolean => {
   const { queues, unavailable } = readings;
   if (leading || !queues || unavailable.includes(service) || isCutOff(readings, service)) return false;
@@ -215,7 +215,9 @@ const findSymptoms = (status: ServiceStatus, readings: Readings, programName: st
   const { service, consumers, lagSeconds, deadLetters, failingTimers } = status;
   const isMoving = readings.relays.some((relay) => relay.service === service && relay.moving);
   const found: Finding[] = [];
-  const add = (code: string, message: string): void => void found.push({ service, code, message });
+  const add = (code: string, message: string): void => {
+    found.push({ service, code, message });
+  };
   if (readings.unavailable.includes(service) && !hasError(readings, service, 'database_unavailable'))
     add('database_unavailable', 'its database cannot be reached.');
   if (consumers === 0 && !status.paused && !isCutOff(readings, service))
