@@ -13,7 +13,10 @@ const serve = async (): Promise<never> => {
   const usage = usageOf(name);
   return runProcess(async (stopping) => {
     const flags = readFlags(args, usage);
-    if (flags.help) return void process.stdout.write(`${usage}\n\n${describeCommands()}\n`);
+    if (flags.help) {
+      process.stdout.write(`${usage}\n\n${describeCommands()}\n`);
+      return;
+    }
     if (flags.database.length === 0) throw new ExplainedError(`--database: name at least one service.\n\n${usage}`);
     return openConsole(flags, (options) => new OperationsConsole(options), stopping);
   });
@@ -48,13 +51,16 @@ const createProgram = (terminal: cli.Terminal): Command => {
   return program;
 };
 
-// No command has these flags.
+// This program either opens a console or sends a command to one. No command has these flags, so they show which of the two is meant.
 const hasFlagOfServer = args.some((arg) =>
   /^--(?:database|broker|port|read-only)(?:=|$)/.test(cli.code(arg).replace(/^-+/, '--')),
 );
 
-if (hasFlagOfServer || ['', '--help', '-h'].includes(args.join(' '))) await serve();
-else {
+const wantsUsage = ['', '--help', '-h'].includes(args.join(' '));
+
+if (hasFlagOfServer || wantsUsage) {
+  await serve();
+} else {
   const terminal = cli.processTerminal();
   process.exitCode = await cli.runProgram(createProgram(terminal), args, terminal);
 }

@@ -41,7 +41,7 @@ export const readFlags = (args: readonly string[], usage: string) => {
   }
 };
 
-const brokersOf = (option: string | undefined): readonly string[] => {
+const parseBrokers = (option: string | undefined): readonly string[] => {
   const expected = '--broker: must be the URL of a RabbitMQ server, such as amqp://localhost, or postgres or none.';
   if (option === undefined) throw new ExplainedError(`${expected} See --help.`);
   try {
@@ -51,6 +51,7 @@ const brokersOf = (option: string | undefined): readonly string[] => {
   }
 };
 
+/** Names that were copied from a document often have spaces around them, or dashes for hyphens. */
 const cleanName = (name: string): string => name.trim().replaceAll(/[\p{Pd}\u2212]/gu, '-');
 
 export const namespaceOf = (option: string): string => {
@@ -58,22 +59,22 @@ export const namespaceOf = (option: string): string => {
   throw new ExplainedError(`--namespace: must be the namespace that the services pass to createEventing, not "${option}"`);
 };
 
-const databasesOf = (options: readonly string[]): Readonly<Record<string, string>> => {
-  const entries = options.map(databaseOf);
+const parseDatabases = (options: readonly string[]): Readonly<Record<string, string>> => {
+  const entries = options.map(parseDatabase);
   const twice = entries.find(([name, url]) => entries.some((other) => other[0] === name && other[1] !== url));
   if (twice) throw new ExplainedError(`--database: ${twice[0]} has two URLs`);
   return Object.fromEntries(entries);
 };
 
-const databaseOf = (option: string): readonly [name: string, url: string] => {
-  const [, name, given = ''] =
-    /^([a-z\d][\w-]{0,62})=\s*(postgres(?:ql)?:\/\/.+)$/i.exec(option.trim().replace(/^[^=]*/, cleanName)) ?? [];
+const parseDatabase = (option: string): readonly [name: string, url: string] => {
+  const withCleanName = option.trim().replace(/^[^=]*/, cleanName);
+  const [, name, given = ''] = /^([a-z\d][\w-]{0,62})=\s*(postgres(?:ql)?:\/\/.+)$/i.exec(withCleanName) ?? [];
   const url = normalizeDatabaseUrl(given);
   if (name && URL.canParse(url)) return [name, url];
   throw new ExplainedError('--database: must be NAME=URL, for example billing=postgres://user:password@localhost:5432/billing');
 };
 
-const portOf = (value: string): number => {
+const parsePort = (value: string): number => {
   if (/^\d{1,5}$/.test(value) && Number(value) <= 65_535) return Number(value);
   throw new ExplainedError(`--port: must be a port number from 0 to 65535, not "${value}"`);
 };
@@ -84,8 +85,10 @@ export const openConsole = async (
   create: (options: ConsoleOptions) => OperationsConsole,
   stopping: AbortSignal,
 ): Promise<void> => {
-  const urls = /^\s*(?:none|postgres)\s*$/i.test(flags.broker ?? '') ? undefined : brokersOf(flags.broker);
-  const [namespace, databases, port] = [namespaceOf(flags.namespace), databasesOf(flags.database), portOf(flags.port.trim())];
+  const urls = /^\s*(?:none|postgres)\s*$/i.test(flags.broker ?? '') ? undefined : parseBrokers(flags.broker);
+  const namespace = namespaceOf(flags.namespace);
+  const databases = parseDatabases(flags.database);
+  const port = parsePort(flags.port.trim());
   const log = createLogger('warn', { service: 'operations' });
   const userId = userInfo().username;
   const operations = create({

@@ -28,6 +28,7 @@ export class InMemoryResponses {
     }
   }
 
+  /** A Map keeps the order of insertion, so the oldest responses come first. */
   private deleteOld(): void {
     for (const [id, { at }] of this.responses) {
       if (Date.now() - at < keptMs) return;

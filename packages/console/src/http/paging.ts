@@ -19,10 +19,11 @@ export const pageOf = <Item>(
   return { data, nextCursor: Buffer.from(`${time.getTime()}_${key}`).toString('base64url') };
 };
 
-export const parseCursor = (cursor: string | undefined, key = /^[^\0]+$/): Cursor | undefined => {
+/** Throws `invalid_request` unless `pageOf` wrote the cursor and its key matches `keyPattern`. */
+export const parseCursor = (cursor: string | undefined, keyPattern = /^[^\0]+$/): Cursor | undefined => {
   if (cursor === undefined) return undefined;
   const [, time, name = ''] = /^(\d{1,15})_(.+)$/s.exec(Buffer.from(cursor, 'base64url').toString()) ?? [];
-  if (time === undefined || !key.test(name)) throw invalidCursor();
+  if (time === undefined || !keyPattern.test(name)) throw invalidCursor();
   return { time: new Date(Number(time)), key: name };
 };
 

@@ -1,5 +1,8 @@
 // One check of one consumer. It finds out how far the consumer has come, collects the events up to there that the inbox lacks, and looks for each
 // of them. verdict.ts then decides which are lost.
+//
+// A consumer has "passed" a time when it has received everything that was in its queue at that time. An "entry" is one missing event in the
+// consumer's record, and a "bookmark" says how far a publisher had come at some time (see log-follower.ts).
 import { isDeepStrictEqual } from 'node:util';
 import type { ConsumerView, Instances, Queue } from './consumer-view.js';
 import { LogFollower } from './log-follower.js';
@@ -55,11 +58,12 @@ export class Comparison {
     }
     for (const follower of this.followers) this.record = follower.saveIn(this.record);
 
-    // An idle consumer only passes more time, which is not worth a write.
+    // For an idle consumer, only `passedAt` changes, and that is not worth a write.
     const isIdle = isDeepStrictEqual({ ...this.record, passedAt: stored.passedAt }, stored);
     return isIdle ? stored : { ...this.record, judgedAt: consumer.now() };
   }
 
+  /** Notes when messages may last have returned to the queue, and until when an instance may have sent retries without recording them. */
   private async noteInstances({ epoch, recordsRetries, lastStart }: Instances): Promise<void> {
     const now = this.consumer.now();
     const { unrecordedUntil, lastStartAt } = this.record;
@@ -99,7 +103,7 @@ export class Comparison {
     this.update({ entries: [...entries.values()] });
   }
 
-  /** An entry that is looked for and no longer missing leaves the record. Dead letters are looked for only when their queue is read. */
+  /** Looks for each entry's event, and drops the entry if the event is no longer missing. Known dead letters stay unless their queue is read. */
   private async judgeEntries(queue: Queue, instances: Instances): Promise<void> {
     const readsLetters = this.shouldReadLetters(queue);
     const isReadable = ({ publisher }: Entry): boolean => this.followers.some(({ view }) => view.service === publisher);
@@ -128,7 +132,10 @@ export class Comparison {
     return entries.length > 0 && (queue.deadLetters !== letters.length || entries.some(isAboutToBeReported));
   }
 
-  /** If the dead-letter queue cannot be read, the letters that instances have recorded stand for it, unless it is too short to have them all. */
+  /**
+   * Reads the event ids in the dead-letter queue. If reading could delete letters, this uses the dead letters that instances have recorded
+   * instead. It trusts those only if the queue is long enough to hold them all, because otherwise some have been removed.
+   */
   private async identifyLetters(queue: Queue, missing: readonly Whereabouts[]): Promise<ReadonlySet<string | null>> {
     const length = queue.deadLetters;
     const ids = await this.consumer.readDeadLetterIds();

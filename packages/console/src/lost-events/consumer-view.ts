@@ -4,8 +4,9 @@ import { PublisherView } from './publisher-view.js';
 import type { Publisher, Subscription } from './subscription.js';
 
 export interface Instances {
-  /** The ids of the events that they hold, and how many more they hold. */
+  /** The ids of the events that the consumer's instances have received and not finished. */
   readonly inFlight: ReadonlySet<string>;
+  /** How many more events they hold without listing their ids. */
   readonly unlisted: number;
   /** Changes whenever messages may have returned to the queue. */
   readonly epoch: string;
@@ -74,9 +75,11 @@ export class ConsumerView {
   }
 
   /**
-   * For each source, the newest event among those that the consumer began to handle after a time. The next call can continue from `handledUntil`.
-   * Busy consumers may share the inbox, so the search goes back at most an hour, and is skipped during a pause. `coalesce` keeps PostgreSQL
-   * on the index of the time, also without statistics.
+   * Finds how far the consumer has come: for each publisher, the newest event that it began to handle after the time `after`. The next call can
+   * continue from `handledUntil`.
+   *
+   * Busier consumers may share the inbox, so the search goes back at most an hour, and is skipped while the consumer is paused. `coalesce` hides
+   * the other conditions from the planner, so that PostgreSQL uses the index on `handled_at` even without statistics.
    */
   async readNewestHandled(after: number): Promise<{ events: readonly HandledEvent[]; handledUntil: number }> {
     const { database, consumer } = this.subscription;

@@ -150,7 +150,10 @@ const describeLoss = async (store: MissingEventsStore, losses: readonly Finding[
 const findOldestTime = (entries: readonly Entry[]): number =>
   entries.reduce((oldest, { time }) => Math.min(oldest, time), Infinity);
 
-/** Why the last request to send events again is not done. The replays of one request are created a microsecond apart. */
+/**
+ * Says why the last request to resend events has failed or is waiting. One request can create up to `maxEntries` replays, a microsecond apart,
+ * so the statement takes those that were created within that many microseconds of the newest.
+ */
 const readReplayFailure = async ({ store, publisher, lost }: Finding): Promise<readonly string[]> => {
   const reading = publisher.query<{ error: string; hasFailed: boolean }>({
     text: `select error, outcome is not null as "hasFailed" from eventing.replays

@@ -1,6 +1,6 @@
 // A console of 0.8.0 can share a consumer's record during an update. These are the fields that only it uses, and that its types have released.
 export interface EarlierRecord {
-  /** It needs this list to exist. */
+  /** No longer used, but a console of 0.8.0 needs this list to exist. */
   readonly unseen: readonly number[];
   readonly samples?: readonly Sample[];
   readonly deliveredUntil?: number;
@@ -16,6 +16,9 @@ interface Sample extends Readonly<Record<'at' | 'deliveredUntil' | 'waiting' | '
   readonly retries: readonly { readonly delay: number; readonly count: number }[];
 }
 
-/** A console of 0.8.0 writes `samples` or `lists` whenever it checks. Instances of 0.8.0 may have run then, and sent retries that have no row. */
+/**
+ * If a record has `samples` or `lists`, a console of 0.8.0 has checked it last. Instances of 0.8.0 may have run then, and they do not record
+ * their retries, so the record is marked as having unrecorded retries until now.
+ */
 export const takeOverRecord = <Stored extends EarlierRecord>({ samples, lists, ...record }: Stored) =>
   samples === undefined && lists === undefined ? record : { ...record, unrecordedUntil: 'now' as const };

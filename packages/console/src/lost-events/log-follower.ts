@@ -8,7 +8,7 @@ import type { HandledEvent } from './consumer-view.js';
 import type { Bookmark, Entry, MissingEvents, Progress, Trail } from './missing-events.js';
 import type { PublisherView, Whereabouts } from './publisher-view.js';
 
-/** When a bookmark is removed, its events wait for the next one. So in a backlog, a proof can be late by a thirtieth of the backlog's duration. */
+/** A long backlog needs more bookmarks, so some are dropped. That can delay the report of a loss by a thirtieth of the backlog's duration. */
 const maxBookmarks = 32;
 /** How long one check reads one log. The next check continues there. */
 const maxReadMs = 5_000;
@@ -22,6 +22,7 @@ export class LogFollower {
 
   /** Continues where the last check ended. */
   static async resume(view: PublisherView, { cursors, trails }: MissingEvents & Progress): Promise<LogFollower> {
+    // With a Map, a service named `constructor` does not find a property that every object inherits.
     const cursor = new Map(Object.entries(cursors)).get(view.service) ?? (await view.findFirstCursor());
     const trail = new Map(Object.entries(trails)).get(view.service) ?? { bookmarks: [], furthest: '0', retriesReadUntil: 0 };
     return new LogFollower(view, cursor, trail);

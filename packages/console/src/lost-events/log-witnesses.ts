@@ -1,5 +1,5 @@
-// The other direction: an event that a consumer has handled is a witness that its publisher's log once had it. If a log that is never deleted
-// lacks its witnesses, the publisher's database was replaced or went back in time.
+// Notices when a publisher's database was replaced, or restored from an old backup. An event that a consumer has handled is a "witness" that the
+// publisher's log once had it. If a log that is never deleted lacks its witnesses, the log has lost events.
 import type { ServiceDatabase } from '../database/service-database.js';
 import { isOwner } from '../database/tables.js';
 import type { Witnesses } from './missing-events.js';
@@ -12,8 +12,8 @@ export interface PermanentLog {
 }
 
 /**
- * Undefined unless the service is event-sourced, because a replacement that uses the library deletes old events. Also undefined in the shared
- * layout, where a log cannot go back in time without the inboxes.
+ * Undefined if the log cannot be checked. A team may have replaced an event-sourced service with one that uses the library, which deletes old
+ * events. And in the shared layout, the log and the inboxes are restored together, so they never disagree.
  */
 export const readPermanentLog = async (database: ServiceDatabase): Promise<PermanentLog | undefined> => {
   const [row] = await database.queryOptional<{ startedAt: Date }>({
@@ -27,8 +27,8 @@ export const listMissing = (witnesses: Witnesses | undefined): readonly string[]
   Object.entries(witnesses?.positions ?? {}).flatMap(([id, position]) => (position === null ? [id] : []));
 
 /**
- * After a restore, new events soon become the newest ones. So this also checks the witnesses of the previous check, and the last event from
- * before the publisher's start.
+ * Looks in the log for the newest event that the consumer has handled. That alone would miss a restore, because the consumer soon handles new
+ * events, which the log has. So this also looks for the witnesses of the previous check, and for the last event from before the publisher's start.
  */
 export const checkWitnesses = async (
   consumer: MissingEventsStore,
@@ -48,7 +48,8 @@ export const checkWitnesses = async (
   return { positions, startedAt, acceptedAt };
 };
 
-// The id of such an event is a UUID of version 7, which begins with its time. So the inbox's primary key finds the newest one.
+// An event-sourced service gives each event an id that is a UUID of version 7, which begins with its time.
+// So the inbox's primary key finds the newest one.
 const firstIdAt = (time: number): string => {
   const digits = time.toString(16).padStart(12, '0');
   return `${digits.slice(0, 8)}-${digits.slice(8)}-7000-8000-000000000000`;
@@ -76,6 +77,7 @@ const readNewestHandled = async (
  * search is for events of the first release, whose `appended_at` is the time of their migration.
  */
 const findInLog = async ({ database }: PermanentLog, id: string, knownPosition: string | null): Promise<string | null> => {
+  // `position + 0` keeps PostgreSQL from answering `min` by walking through the whole primary key.
   const [row] = await database.query<{ position: string | null }>({
     text: `select coalesce(
              (select position from eventing.event_log where position = $2 and id = $1),

@@ -53,7 +53,9 @@ export class LossChecker {
 
   /** Checks every consumer once, or joins the check that is running. Never rejects: see `failures`. */
   check(): Promise<void> {
-    this.checking ??= this.checkAll().finally(() => (this.checking = undefined));
+    this.checking ??= this.checkAll().finally(() => {
+      this.checking = undefined;
+    });
     return this.checking;
   }
 
@@ -97,7 +99,7 @@ export class LossChecker {
     return { publisher, log };
   }
 
-  /** Is every published event in the inbox? If another console saves the record first, its result counts. */
+  /** Checks that the consumer's inbox has every event that was published to it. If another console saves the record first, its result counts. */
   private async checkInbox(store: MissingEventsStore, sources: readonly Source[], isRunning: boolean): Promise<void> {
     const subscription = await readSubscription(store.database, store.consumer, this.options.namespace);
     if (!subscription) return;
@@ -111,14 +113,14 @@ export class LossChecker {
     const publishers = sources
       .flatMap(({ publisher }) => publisher ?? [])
       .filter((each) => reaches(each, subscription, isOneProcess));
-    // A console that reads none of the publishers must not use up the turn of one that does.
+    // Consoles skip a record that was just checked, so one that can read no publisher must not save it and make another console skip its check.
     if (publishers.length === 0) return;
     const loaded = await store.load();
     const comparison = new Comparison(new ConsumerView(subscription, publishers, broker), loaded.account, this.intervalMs);
     await store.save(loaded, await comparison.run());
   }
 
-  /** Are the newest events of the inbox in the logs? */
+  /** Checks that the publishers' logs still have the newest events that the consumer has handled. */
   private async checkLogs(store: MissingEventsStore, sources: readonly Source[]): Promise<void> {
     const logs = sources.flatMap(({ log }) => log ?? []).filter(({ database }) => database !== store.database);
     if (logs.length === 0) return;
@@ -128,7 +130,7 @@ export class LossChecker {
       const { service } = log.database;
       const previous = missing.witnesses[service];
       const witnesses = await checkWitnesses(store, log, previous);
-      // Another database gives the same positions to other events, so the comparison starts again.
+      // If witnesses have gone or come back, the publisher has another database. Its positions mean other events, so the comparison starts again.
       if (listMissing(witnesses).length !== listMissing(previous).length) missing = withoutPublisher(missing, service);
       missing = { ...missing, witnesses: { ...missing.witnesses, [service]: witnesses } };
     }

@@ -6,7 +6,7 @@ import { takeOverRecord } from './legacy.js';
 import { type Entry, type MissingEvents, nothingMissing } from './missing-events.js';
 
 export interface Loaded {
-  /** Named after its column. */
+  /** The consumer's record, which the column `account` holds. */
   readonly account: MissingEvents;
   /** The revision of the stored row from which the record stems, or null if there was no row. */
   readonly revision: string | null;
@@ -29,6 +29,7 @@ export class MissingEventsStore {
     private readonly readOnly: boolean,
   ) {}
 
+  /** A record can be large, so the statement returns it only if its revision differs from the one in memory. */
   async load(): Promise<Loaded> {
     const { known } = this;
     const [row] = await this.database
@@ -41,8 +42,9 @@ export class MissingEventsStore {
       })
       .catch(withoutAccess);
     const revision = row?.revision ?? null;
-    // A record that was saved during the query is newer than the row.
-    if (revision !== known.revision && this.known === known) {
+    // If this store saved a record during the query, that record is newer than the row.
+    const wasSavedMeanwhile = this.known !== known;
+    if (revision !== known.revision && !wasSavedMeanwhile) {
       const record = takeOverRecord(row?.account ?? nothingMissing);
       this.known = { revision, account: { ...record, entries: [...(row?.letters ?? []), ...record.entries] } };
       this.storedLetters = row && JSON.stringify(row.letters ?? []);

@@ -18,11 +18,13 @@ export interface MissingEvents extends Partial<Progress>, EarlierRecord {
 /** What the checks have learned of the consumer. A record of 0.8.0 lacks these fields. */
 export interface Progress {
   readonly trails: Readonly<Record<string, Trail>>;
-  /** For these three, see `Situation`. `unrecordedUntil` is `now` while an instance does not record its retries, and `unknown` before the first check. */
+  /** The consumer has received everything that was in its queue at this time. */
   readonly passedAt: number;
+  /** The last time that an instance came, went, reconnected or requeued, so that any message may have returned to the queue. */
   readonly disturbedAt: number;
+  /** Until this time, retries may have gone unrecorded. It is `now` while they still do, and `unknown` before the first check. */
   readonly unrecordedUntil: number | 'now' | 'unknown';
-  /** The state of the instances at the last check. A change is a disturbance. */
+  /** Stands for the instances and their connections at the last check. When it changes, `disturbedAt` is set. */
   readonly epoch: string;
   readonly lastStartAt: number;
   /** The inbox has been searched for the consumer's progress up to this time. */
@@ -41,7 +43,7 @@ export const noProgress: Progress = {
 
 /** How far the consumer has come with the events of one publisher. See log-follower.ts. */
 export interface Trail {
-  /** Those that the cursor has not reached, oldest first. */
+  /** The bookmarks that the cursor has not reached, oldest first. */
   readonly bookmarks: readonly Bookmark[];
   /** The highest position that the consumer was seen to handle. */
   readonly furthest: string;
@@ -61,14 +63,15 @@ export interface Entry extends EarlierEntry {
   readonly position: string;
   /** The event's time. */
   readonly time: number;
-  /** A `suspect` is nowhere, but not proven to be `lost`. `stored` means in a table, and a `dead letter` is on RabbitMQ. */
+  /** A `suspect` was found nowhere, but is not yet proven to be `lost`. A `stored` event is in a table, and a `dead letter` is on RabbitMQ. */
   readonly state: 'in flight' | 'stored' | 'dead letter' | 'suspect' | 'lost' | 'resent';
   /** How many checks in a row have found it in the same place, or found a suspect to be gone. */
   readonly checks: number;
   /** When it entered its state. For a new suspect, a time by which it had been published. */
   readonly since?: number;
-  /** How many checks in a row have found a suspect not to be under way, and what last stood in the way of a proof. */
+  /** For a suspect, how many checks in a row have found that it should have arrived by now. */
   readonly overdueChecks?: number;
+  /** Why such a suspect could not be proven lost. findings.ts has a sentence for each reason. */
   readonly doubt?: Doubt;
 }
 

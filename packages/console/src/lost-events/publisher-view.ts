@@ -23,7 +23,7 @@ export interface Whereabouts extends Omit<Sighting, 'place'> {
   readonly isRefused: boolean;
   /** Whether the last thing that an instance recorded of it is a dead letter. */
   readonly wasDeadLettered: boolean;
-  /** Present if `readUnhandledRetries` will find it when it reaches this time. */
+  /** When its retry is due, if `readUnhandledRetries` will find the event again at that time. It then needs no entry meanwhile. */
   readonly collectableAt: number | undefined;
 }
 
@@ -120,7 +120,7 @@ export class PublisherView {
     });
   }
 
-  /** The events of a replay that has just ended get two minutes to arrive, before they can be resent again. */
+  /** A replay counts for two minutes after its end, so that its events can arrive before they are reported as lost again. */
   private async isReplaying(): Promise<boolean> {
     const rows = await this.publisher.database.query({
       text: `select 1 from eventing.replays where service = $1 and consumer = $2

@@ -1,4 +1,5 @@
-// Which events of a publisher a consumer must have received. Their instances record the facts, see runtime/routes.ts in @ordermill/eventing.
+// Decides which events of a publisher a consumer must have received. The instances of both record since when they publish or subscribe, and on
+// which transport (see runtime/routes.ts in @ordermill/eventing).
 import { type EventKey, matchesTopic } from '@ordermill/eventing/internal';
 import type { ServiceDatabase } from '../database/service-database.js';
 
@@ -99,7 +100,7 @@ export const readPublisher = async (database: ServiceDatabase, namespace: string
   return { database, transport, neighbours, clockOffsetMs, since: row.since.getTime() - clockOffsetMs };
 };
 
-/** Only the part of the difference that the duration of the query cannot explain, so that clocks which agree have no offset. */
+/** The server read its clock at some time during the query. So the offset is 0 unless its time lies before the query's start or after its end. */
 const estimateClockOffset = (serverTime: Date, askedAt: number): number => {
   const time = serverTime.getTime();
   return time < askedAt ? time - askedAt : Math.max(0, time - Date.now());

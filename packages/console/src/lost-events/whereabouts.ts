@@ -19,7 +19,10 @@ export const keepUnhandled = async <Event extends Pick<EventKey, 'source' | 'id'
   return rows.flatMap(({ number }) => events[number - 1] ?? []);
 };
 
-/** Leaves out new events that have joined a queue in the database. Jobs have no index of event ids, so unlike `searchTables`, this skips older jobs and retries. */
+/**
+ * Leaves out the events that wait in a queue in the database. Jobs have no index by event id, so this looks only at jobs that became due since
+ * these events were appended. `searchTables` finds the others later.
+ */
 export const keepUnqueued = async (
   { database, consumer }: Subscription,
   events: readonly EventKey[],
@@ -41,14 +44,17 @@ interface Trace {
   readonly at?: Date | null;
 }
 
-/** Resolves with a function that gives the kinds of an event's traces, each with its latest time. A trace without a time has Infinity. */
+/**
+ * Finds the rows that say what became of these events, which are their "traces". Resolves with a function that returns the kinds of one event's
+ * traces, each with its latest time. A trace without a time has Infinity.
+ */
 export const searchTables = async (
   { database, consumer, canReadRetries, clockOffsetMs }: Subscription,
   { database: publisher, clockOffsetMs: publisherOffsetMs }: Pick<Publisher, 'database' | 'clockOffsetMs'>,
   events: readonly EventKey[],
 ): Promise<(event: EventKey) => ReadonlyMap<Trace['kind'], number>> => {
   const ids = events.map(({ id }) => id);
-  // An edit can change the id of an event, and its original must not be sent again.
+  // An event that an operator has edited counts as dropped, because the edit may have changed its id, and the original must not be sent again.
   const atConsumer = await database.query<Trace>({
     text: `select event_id as id, 'at consumer' as kind, null::timestamptz as at from eventing.jobs
            where consumer = $1 and key is null and event_id = any($2)
@@ -87,6 +93,7 @@ export const searchTables = async (
     const times = new Map<Trace['kind'], number>();
     for (const { kind, at } of traces.get(id) ?? []) {
       const time = at?.getTime() ?? Infinity;
+      // An id can be used again, so a trace from before the event was appended belongs to another event.
       const isOfEarlierEvent = time < appendedAt - publisherOffsetMs + clockOffsetMs;
       if (!isOfEarlierEvent) times.set(kind, Math.max(time, times.get(kind) ?? 0));
     }

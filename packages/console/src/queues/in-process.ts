@@ -55,7 +55,9 @@ class PostgresDeadLetters extends StoredDeadLetters {
       .deliver(service, body, { tries, firstFailedAt, letterId: uuidOf(letter) })
       .then(() => this.delete(service, [letter]))
       .catch(onError)
-      .then(() => void this.sent.delete(id));
+      .then(() => {
+        this.sent.delete(id);
+      });
     this.sent.set(id, sending);
   }
 }

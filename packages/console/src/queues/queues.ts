@@ -72,7 +72,10 @@ const readAllDelays = (database: ServiceDatabase): Promise<readonly { readonly c
     values: [database.service],
   });
 
-/** The in-process bus counts the dead letters in the database itself, so they must not count twice, and it fails for a database that is down. */
+/**
+ * The in-process bus counts the table of dead letters itself, so the stored count is cleared to avoid counting them twice. A consumer whose
+ * database is down is left out, because the bus would fail on it.
+ */
 const forInProcessBus = (consumer: Consumer): readonly Consumer[] =>
   consumer.stored ? [{ ...consumer, stored: { ...consumer.stored, deadLetters: 0 } }] : [];
 
@@ -107,10 +110,10 @@ const buildQueues = ({ name, stored }: Consumer, onBroker: readonly QueueStatus[
   return queues.map((queue) => (stored.isPaused && queue.role === 'events' ? { ...queue, paused: true } : queue));
 };
 
-/** The place through which a consumer gets its events is always shown, and the other place only while it holds something. */
+/** A consumer gets its events either from the broker or from its tables. Those queues are always shown, and the others only while in use. */
 const chooseQueues = (name: string, stored: StoredQueue, onBroker: readonly QueueStatus[] | undefined): readonly Queue[] => {
   const { events, retries, deadLetters } = describeTables(name, stored);
-  // A publisher can have declared a queue on RabbitMQ for a consumer that has not changed to it.
+  // While services move to RabbitMQ, a publisher may already have declared a queue there for a consumer that still uses its tables.
   if (stored.isFilledByPublishers) return [...(onBroker ?? []).filter(isInUse), events, retries, deadLetters];
   if (!onBroker) return [events, ...unlessEmpty(retries), deadLetters];
   if (!onBroker.some(({ role }) => role === 'events')) return [...onBroker, ...unlessEmpty(events, retries, deadLetters)];

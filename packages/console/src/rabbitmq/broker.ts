@@ -4,7 +4,7 @@ import type { Broker, QueueStatus } from '../queues/broker.js';
 import { replyCodes, unlessReply, withConnection } from './connection.js';
 import { RabbitMqDeadLetters } from './dead-letters.js';
 import { PublishProbe } from './publish-probe.js';
-import { countsOf, hidden } from './queue-reader.js';
+import { countsOf, hiddenCounts } from './queue-reader.js';
 
 const countedForMs = 30_000;
 
@@ -50,7 +50,12 @@ export class RabbitMqBroker implements Broker {
       const statusOf = async (service: string, queue: string, role: QueueStatus['role']): Promise<QueueStatus | undefined> => {
         const counts = await countsOf(model, queue);
         if (counts)
-          return { queue, role, ready: Math.max(counts.messageCount, hidden.get(queue) ?? 0), consumers: counts.consumerCount };
+          return {
+            queue,
+            role,
+            ready: Math.max(counts.messageCount, hiddenCounts.get(queue) ?? 0),
+            consumers: counts.consumerCount,
+          };
         if (role !== 'dead letters' || !mayReadLetters) return undefined;
         return { queue, role, ready: await this.countLetters(service), consumers: 0 };
       };
@@ -67,11 +72,14 @@ export class RabbitMqBroker implements Broker {
     });
   }
 
+  /** Counting by reading is a delivery of every letter, so a count is kept for 30 seconds. */
   private async countLetters(service: string): Promise<number> {
     const last = this.counted.get(service);
     if (last && Date.now() - last.at < countedForMs) return last.count;
     let count = 0;
-    await this.deadLetters.read(service, () => (count += 1));
+    await this.deadLetters.read(service, () => {
+      count += 1;
+    });
     this.counted.set(service, { at: Date.now(), count });
     return count;
   }

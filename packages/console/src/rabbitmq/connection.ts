@@ -15,11 +15,13 @@ export const withConnection = async <Result>(
 ): Promise<Result> => {
   const model = await open(urls);
   let cause: unknown;
-  model.on('error', (error) => (cause = error));
+  model.on('error', (error) => {
+    cause = error;
+  });
   const lost = new Promise<never>((_resolve, reject) =>
     model.on('close', () => reject(unavailable(new Error('the connection was lost', { cause })))),
   );
-  lost.catch(() => undefined);
+  lost.catch(() => undefined); // it also rejects after an ordinary close
   try {
     return await Promise.race([work(model), lost]);
   } catch (error) {
@@ -57,7 +59,7 @@ export const unlessReply =
  * a DomainError `dead_letters_busy` when another connection holds it for long. Resolves with false when the account may not create the queue.
  */
 export const lock = async (model: ChannelModel, name: string): Promise<boolean> => {
-  const late = performance.now() + milliseconds.busy;
+  const deadline = performance.now() + milliseconds.busy;
   for (;;) {
     const channel = await model.createChannel();
     channel.on('error', () => undefined);
@@ -67,7 +69,7 @@ export const lock = async (model: ChannelModel, name: string): Promise<boolean> 
     } catch (error) {
       if (hasReplyCode(error, replyCodes.accessRefused)) return false;
       if (!hasReplyCode(error, replyCodes.resourceLocked)) throw error;
-      if (performance.now() > late) throw busy(error);
+      if (performance.now() > deadline) throw busy(error);
       await sleep(milliseconds.poll);
     }
   }

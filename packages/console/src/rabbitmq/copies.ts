@@ -8,7 +8,7 @@ export interface Copy {
   readonly options: Options.Publish;
 }
 
-const longestConfirmMs = 10_000;
+const confirmTimeoutMs = 10_000;
 
 /**
  * Sends copies to a queue and calls `onConfirmed` for each one that RabbitMQ has stored. Rejects unless all are stored within 10 seconds. Uses
@@ -24,8 +24,13 @@ export const sendCopies = <Item extends Copy>(
     const channel = await model.createConfirmChannel();
     let isReturned = false;
     let refusal: unknown;
-    channel.on('error', (error) => (refusal = error));
-    channel.on('return', () => (isReturned = true)); // comes before the confirm
+    channel.on('error', (error) => {
+      refusal = error;
+    });
+    // If the queue is missing, RabbitMQ returns the message, and then confirms it all the same.
+    channel.on('return', () => {
+      isReturned = true;
+    });
     const send = (one: Item): Promise<void> =>
       new Promise((resolve, reject) => {
         const { body, options } = one;
@@ -36,15 +41,16 @@ export const sendCopies = <Item extends Copy>(
           resolve();
         });
       });
-    const late = once(AbortSignal.timeout(longestConfirmMs), 'abort').then(() => {
+    const timeout = once(AbortSignal.timeout(confirmTimeoutMs), 'abort').then(() => {
       throw new Error('RabbitMQ did not confirm every copy in time');
     });
     const sendAll = async (copies: readonly Item[]): Promise<void> => {
       const sent = copies.map(send);
-      await Promise.race([Promise.allSettled(sent), late]);
+      await Promise.race([Promise.allSettled(sent), timeout]);
       await Promise.all(sent);
     };
-    // The first one alone: if RabbitMQ is short of memory, it stores what was sent when it has memory again.
+    // When RabbitMQ is short of memory, it confirms nothing, but stores the messages later, after this call has failed. Sending the first copy
+    // alone limits that to one duplicate.
     await sendAll(all.slice(0, 1));
     await sendAll(all.slice(1));
   });

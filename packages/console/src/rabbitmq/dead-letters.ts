@@ -37,7 +37,7 @@ export class RabbitMqDeadLetters extends DeadLetters {
     super();
   }
 
-  /** Only one reader at a time can see the dead letters. Calls that wait share the next read. */
+  /** Only one reader at a time can see the dead letters, so all calls that are waiting for their turn share one read. */
   override read(service: string, visit: (letter: DeadLetter) => void): Promise<void> {
     const next = this.waiting.get(service);
     if (next) {
@@ -45,18 +45,19 @@ export class RabbitMqDeadLetters extends DeadLetters {
       return next.done;
     }
     const visits = [visit];
-    const start = (): void => {
+    // A call that arrives after the read has begun would miss letters, so it must start a read of its own.
+    const stopSharing = (): void => {
       if (this.waiting.get(service)?.visits === visits) this.waiting.delete(service);
     };
     const done = readQueue(this.urls, this.limitOf(service), 'look', (reader) => {
-      start();
+      stopSharing();
       return reader.each((message) => {
         const letter = letterOf(service, message);
         for (const each of visits) each(letter);
       });
     }).catch(withoutQueue(undefined));
     this.waiting.set(service, { visits, done });
-    done.then(start, start);
+    done.then(stopSharing, stopSharing);
     return done;
   }
 
@@ -91,6 +92,7 @@ export class RabbitMqDeadLetters extends DeadLetters {
     return limit;
   }
 
+  /** `settle` calls `onDone` for each letter that may leave the queue. If it fails after some letters, those still count as done. */
   private act(
     service: string,
     selection: LetterSelection,

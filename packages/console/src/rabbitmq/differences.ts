@@ -26,17 +26,20 @@ export const differencesOfExchange = (channel: RenewableChannel, exchange: strin
     channel.run((open) => open.assertExchange(exchange, 'topic', { durable: true })),
   );
 
-const mostDeclarations = 30;
+const maxDeclarations = 30;
 
-/** AMQP cannot read arguments. But RabbitMQ names one difference when it refuses a declaration, so this declares again with that value. */
+/**
+ * AMQP has no way to read the arguments of a queue. But when RabbitMQ refuses a declaration, it names one argument that differs, with its current
+ * value. So this declares again with that value, until RabbitMQ accepts the declaration.
+ */
 const findDifferences = async (
   wanted: Arguments,
   declare: (assumed: Arguments) => Promise<unknown>,
 ): Promise<readonly Difference[]> => {
   const found = new Map<string, Difference>();
   const assumed = { ...wanted };
-  for (let declarations = 0; declarations < mostDeclarations; declarations += 1) {
-    const refusal = await declare(assumed).then(() => undefined, refusalOf);
+  for (let declarations = 0; declarations < maxDeclarations; declarations += 1) {
+    const refusal = await declare(assumed).then(() => undefined, parseRefusal);
     if (!refusal) break;
     const { argument, current } = refusal;
     found.set(argument, { argument, current, wanted: wanted[argument] });
@@ -46,8 +49,11 @@ const findDifferences = async (
   return [...found.values()];
 };
 
-/** RabbitMQ cuts its reply at 255 bytes. The value then seems not to be set, and the next reply is shorter. */
-const refusalOf = (error: unknown): Omit<Difference, 'wanted'> => {
+/**
+ * Reads a reply such as "inequivalent arg 'x-delivery-limit' for queue …: received … but current is the value '20' of type 'long'", and rethrows
+ * any other error. RabbitMQ cuts a reply at 255 bytes. The value then reads as not set, so the next declaration omits it and gets a shorter reply.
+ */
+const parseRefusal = (error: unknown): Omit<Difference, 'wanted'> => {
   const reply = isError(error) && hasReplyCode(error, replyCodes.preconditionFailed) ? error.message : '';
   const argument = /inequivalent arg '([^']+)'/.exec(reply)?.[1];
   if (argument === undefined) throw error;

@@ -13,31 +13,33 @@ const unknownTime = new Date(0);
 /** Reads any message of a dead-letter queue, also one that another program put there. */
 export const letterOf = (service: string, { content, properties }: Message): DeadLetter => {
   const headers: Headers = properties.headers ?? {};
-  const of = (name: string): unknown => headers[`x-ordermill-${name}`];
+  const ownHeader = (name: string): unknown => headers[`x-ordermill-${name}`];
   const death = deathOf(headers);
-  const id = textOf(of('letter-id'));
-  const tries = of('tries');
-  const failedAt = timeOf(of('failed-at')) ?? death.time ?? timeOf(properties.timestamp) ?? unknownTime;
-  const routingKey = textOf(of('routing-key')) ?? death.routingKey;
+  const id = textOf(ownHeader('letter-id'));
+  const tries = ownHeader('tries');
+  const failedAt = timeOf(ownHeader('failed-at')) ?? death.time ?? timeOf(properties.timestamp) ?? unknownTime;
+  const routingKey = textOf(ownHeader('routing-key')) ?? death.routingKey;
   const identity = identityOf(content);
-  // In another format, `id` and `type` of the body can mean anything. On the default exchange, the routing key is the name of a queue.
+  // In a body that is not a CloudEvent, `id` and `type` can mean anything, so the message's properties count first. The routing key can stand
+  // for the type, except on the default exchange, where it is the name of a queue.
+  const typeFromRoute = ownHeader('exchange') === '' ? undefined : routingKey;
   const sent = isCloudEvent(content)
     ? undefined
-    : { id: textOf(properties.messageId), type: textOf(properties.type) ?? (of('exchange') === '' ? undefined : routingKey) };
+    : { id: textOf(properties.messageId), type: textOf(properties.type) ?? typeFromRoute };
   return {
     id: `${service}.${id && uuid.test(id) ? id : derivedId(content, properties.messageId, failedAt)}`,
     service,
     body: content,
-    type: textOf(of('event-type')) ?? sent?.type ?? identity.type,
-    subject: textOf(of('subject')) ?? identity.subject,
-    eventId: textOf(of('event-id')) ?? sent?.id ?? identity.eventId,
+    type: textOf(ownHeader('event-type')) ?? sent?.type ?? identity.type,
+    subject: textOf(ownHeader('subject')) ?? identity.subject,
+    eventId: textOf(ownHeader('event-id')) ?? sent?.id ?? identity.eventId,
     ...(routingKey !== undefined && { routingKey }),
     headers: senderHeaders(properties),
-    reason: textOf(of('reason')) ?? death.reason ?? 'unknown',
-    error: textOf(of('error')) ?? '',
-    stack: textOf(of('stack')) ?? '',
+    reason: textOf(ownHeader('reason')) ?? death.reason ?? 'unknown',
+    error: textOf(ownHeader('error')) ?? '',
+    stack: textOf(ownHeader('stack')) ?? '',
     tries: typeof tries === 'number' ? tries : 0,
-    firstFailedAt: timeOf(of('earlier-failed-at')) ?? timeOf(of('first-failed-at')) ?? failedAt,
+    firstFailedAt: timeOf(ownHeader('earlier-failed-at')) ?? timeOf(ownHeader('first-failed-at')) ?? failedAt,
     failedAt,
   };
 };
@@ -67,7 +69,7 @@ export const renewedCopy = (message: Message): Copy => {
   return { body: message.content, options: { ...propertiesOfCopy(message.properties), headers } };
 };
 
-/** Where a message was first published, if only the headers of RabbitMQ say it. Copies do not keep those. */
+/** If RabbitMQ dead-lettered a message itself, only `x-death` says where it was published. A copy loses that header, so it gets these instead. */
 const originOf = ({ properties }: Message): Headers => {
   const { exchange, routingKey } = deathOf(properties.headers ?? {});
   return routingKey === undefined ? {} : { 'x-ordermill-exchange': exchange, 'x-ordermill-routing-key': routingKey };
@@ -94,7 +96,7 @@ const timeOf = (value: unknown): Date | undefined => {
   return Number.isNaN(time.getTime()) ? undefined : time;
 };
 
-/** A stable id for letters without one. Headers do not count: RabbitMQ changes them with every delivery. */
+/** A stable id for letters without one. Headers are left out, because RabbitMQ changes them with every delivery. */
 const derivedId = (body: Buffer, ...marks: readonly unknown[]): string => {
   const hash = createHash('sha256').update(body).update(JSON.stringify(marks)).digest('hex');
   return [hash.slice(0, 8), hash.slice(8, 12), hash.slice(12, 16), hash.slice(16, 20), hash.slice(20, 32)].join('-');

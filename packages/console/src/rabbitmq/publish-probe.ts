@@ -9,8 +9,8 @@ import { withConnection } from './connection.js';
 const timeoutMs = 15_000;
 
 /**
- * Shows that RabbitMQ accepts messages. It tells only those connections that publish that it is short of memory or disk space, so idle services
- * do not know. The probe sends one byte to a temporary queue of its own, which no service sees.
+ * Checks that RabbitMQ accepts messages. When RabbitMQ is short of memory or disk space, it tells only the connections that publish, so idle
+ * services do not know. The probe therefore sends one byte to a temporary queue of its own, which no service sees.
  */
 export class PublishProbe {
   private running: Promise<Problem | undefined> | undefined;
@@ -27,6 +27,7 @@ export class PublishProbe {
   check(closing: AbortSignal): Promise<Problem | undefined> {
     this.running ??= new Promise((resolve) => {
       void withConnection(this.urls, (model) => {
+        // This answers the checks, while the connection keeps waiting for its confirm.
         model.on('blocked', (reason: string) => resolve(blocked(reason)));
         return this.publish(model, closing);
       })

@@ -1,3 +1,5 @@
+// AMQP cannot browse a queue. So a reader receives all messages without acknowledging them, and then closes its channel, which returns them to
+// the queue. Meanwhile nobody else can see them, so readers take turns.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { closeChannel, RenewableChannel } from '@ordermill/eventing/internal';
 import type { Channel, ChannelModel, ConsumeMessage, Replies } from 'amqplib';
@@ -12,14 +14,14 @@ export interface QueueReader {
 }
 
 const milliseconds = { noMessage: 10_000, settle: 100, return: 15_000, poll: 25 };
-const maxOfOneConsumer = 65_535;
+const maxPrefetch = 65_535;
 
 /** How many messages the readers of this process hide, by queue. RabbitMQ does not count them as ready. */
-export const hidden = new Map<string, number>();
+export const hiddenCounts = new Map<string, number>();
 
 /**
- * Reads a queue without consuming it, on its own connection. One reader works at a time, because it hides messages from others. Resolves as
- * soon as `work` is done; the messages return to the queue a moment later, also after a crash.
+ * Reads a queue on its own connection. Resolves as soon as `work` is done, without waiting for the cleanup, which is why it creates its own
+ * promise. The messages return to the queue a moment later, also after a crash.
  * Rejects with a DomainError `broker_unavailable`, `dead_letters_limited`, or `dead_letters_busy` when others read the queue for long.
  */
 export const readQueue = <Result>(
@@ -31,43 +33,46 @@ export const readQueue = <Result>(
   new Promise((resolve, reject) => {
     withConnection(urls, async (model) => {
       const { queue } = limit;
-      if (!(await lock(model, `${queue}.operator`))) await takeTurn(model, queue);
+      const isLocked = await lock(model, `${queue}.operator`);
+      if (!isLocked) await takeTurn(model, queue);
       const counted = (await countsOf(model, queue))?.messageCount;
       if (counted !== 0 || purpose === 'background') await limit.check(model, purpose);
       const channel = await model.createChannel();
       channel.on('error', () => undefined);
-      // RabbitMQ also reports 0 while a quorum queue has no leader, as after a restart. `get` waits for the leader.
+      // The count is missing if the account may not ask for it, and is 0 while a quorum queue has no leader, as after a restart. In both cases
+      // this takes the first message with `get`, which waits for the leader and says how many messages follow.
       const first = counted ? false : await channel.get(queue);
       const messageCount = first ? first.fields.messageCount + 1 : (counted ?? 0);
-      hidden.set(queue, messageCount);
+      hiddenCounts.set(queue, messageCount);
       const removed = new Set<ConsumeMessage>();
-      // All messages from the first that is near the limit, so that their copies keep the order.
-      const worn: ConsumeMessage[] = [];
+      // Once a message is near its delivery limit, it and all later messages are replaced by copies, so that they keep their order.
+      const toRenew: ConsumeMessage[] = [];
       const each: QueueReader['each'] = (visit) => {
         const show = (message: ConsumeMessage): void => {
-          if (worn.length > 0 || limit.isNear(message)) worn.push(message);
+          if (toRenew.length > 0 || limit.isNear(message)) toRenew.push(message);
           visit(message);
         };
         if (first) show({ ...first, fields: { ...first.fields, consumerTag: '' } });
         return visitAll(channel, queue, messageCount - (first ? 1 : 0), show);
       };
       const settle = async (): Promise<void> => {
-        const renewed = await limit.renew(worn.filter((message) => !removed.has(message)));
+        const renewed = await limit.renew(toRenew.filter((message) => !removed.has(message)));
         await acknowledge(channel, [...removed, ...renewed]);
         if (removed.size + renewed.length === 0) return;
-        // RabbitMQ responds after it has handled the acknowledgements on this channel.
+        // Acknowledgements get no reply, so this sends a request that does. RabbitMQ answers it after it has handled them.
         await (counted === undefined ? channel.get(queue) : channel.checkQueue(queue)).catch((error: unknown) => {
           throw unavailable(error);
         });
       };
       try {
         const result = work({ each, remove: (message) => void removed.add(message) });
+        // Messages must be renewed and removed even if `work` has failed.
         await result.then(settle, settle);
         resolve(await result);
       } finally {
         await closeChannel(channel);
-        hidden.set(queue, messageCount - removed.size);
-        await untilReturned(model, queue, messageCount - removed.size).finally(() => hidden.delete(queue));
+        hiddenCounts.set(queue, messageCount - removed.size);
+        await untilReturned(model, queue, messageCount - removed.size).finally(() => hiddenCounts.delete(queue));
       }
     }).catch(reject);
   });
@@ -83,12 +88,12 @@ export const countsOf = async (model: ChannelModel, queue: string): Promise<Repl
 /** The queues that this process reads without a lock. */
 const unlocked = new Set<string>();
 
-/** In place of the lock: waits until no other reader is seen. The turn ends with the connection. */
+/** For an account that may not create the lock. Waits until no other reader is seen, and keeps the turn until the connection closes. */
 const takeTurn = async (model: ChannelModel, queue: string): Promise<void> => {
   const closed = new Promise((resolve) => model.once('close', resolve));
-  const late = performance.now() + milliseconds.return;
+  const deadline = performance.now() + milliseconds.return;
   while ((await countsOf(model, queue))?.consumerCount || unlocked.has(queue)) {
-    if (performance.now() > late) throw busy();
+    if (performance.now() > deadline) throw busy();
     await sleep(milliseconds.settle);
   }
   unlocked.add(queue);
@@ -96,14 +101,15 @@ const takeTurn = async (model: ChannelModel, queue: string): Promise<void> => {
 };
 
 /**
- * Messages at the front are acknowledged together. Of others, a quorum queue takes 32 acknowledgements at a time from a channel and loses the
- * rest when the channel closes:
+ * If the messages are the first ones that were delivered, one acknowledgement covers them all. Otherwise each needs its own, and this then waits
+ * a moment, because a quorum queue takes only 32 acknowledgements at a time from a channel, and loses the rest when the channel closes:
  * https://github.com/rabbitmq/rabbitmq-server/blob/v3.10.0/deps/rabbit/src/rabbit_fifo_client.erl (SOFT_LIMIT)
  */
 const acknowledge = async (channel: Channel, messages: readonly ConsumeMessage[]): Promise<void> => {
   const last = messages.toSorted((a, b) => a.fields.deliveryTag - b.fields.deliveryTag).at(-1);
   if (!last) return;
-  if (last.fields.deliveryTag === messages.length) return channel.ack(last, true);
+  const areTheFirst = last.fields.deliveryTag === messages.length; // delivery tags count from 1
+  if (areTheFirst) return channel.ack(last, true);
   for (const message of messages) channel.ack(message);
   await sleep(milliseconds.settle + messages.length);
 };
@@ -116,7 +122,7 @@ const visitAll = async (
 ): Promise<void> => {
   if (count === 0) return;
   // Without a prefetch, a consumer of a quorum queue gets at most 2,000 messages.
-  await channel.prefetch(maxOfOneConsumer);
+  await channel.prefetch(maxPrefetch);
   let seen = 0;
   await new Promise<void>((resolve, reject) => {
     // Another consumer, which did not take the lock, may hold some of the messages.
@@ -133,7 +139,7 @@ const visitAll = async (
       if (seen > count) return; // arrived meanwhile
       visit(message);
       if (seen === count) end();
-      else if (seen % maxOfOneConsumer === 0) consume();
+      else if (seen % maxPrefetch === 0) consume(); // this consumer is full, so another one gets the rest
     };
     const consume = (): void => void channel.consume(queue, show).catch(end);
     channel.once('close', () => end(new Error('the channel was closed')));
@@ -143,10 +149,11 @@ const visitAll = async (
 
 /** Waits until the messages have returned to the queue, so that the next reader sees all of them. */
 const untilReturned = async (model: ChannelModel, queue: string, count: number): Promise<void> => {
-  const late = performance.now() + milliseconds.return;
+  const deadline = performance.now() + milliseconds.return;
   if (count === 0) return;
-  while (performance.now() < late) {
+  while (performance.now() < deadline) {
     const counts = await countsOf(model, queue);
+    // An account that may not count them can only wait for as long as it usually takes.
     if (!counts) return sleep(milliseconds.settle + count / 10);
     if (counts.messageCount >= count) return;
     await sleep(milliseconds.poll);

@@ -68,6 +68,7 @@ const queuesIn = (topology: Topology): ReturnType<typeof queuesOf> => {
   );
 };
 
+/** `differences` is undefined if the exchange or queue does not exist. */
 const itemOf = (kind: TopologyItem['kind'], name: string, differences: readonly Difference[] | undefined): TopologyItem =>
   differences
     ? { kind, name, state: differences.length > 0 ? 'differs' : 'ok', differences }
