@@ -1,5 +1,6 @@
 import type { SystemProblem } from '@ordermill/contracts/library';
 import { firstRows } from '@ordermill/eventing/internal';
+import { withoutAccess } from '../database/errors.js';
 import type { ServiceDatabase } from '../database/service-database.js';
 import { counted } from '../lost-events/findings.js';
 import { readRetries, retryColumns, storesOf } from './stores.js';
@@ -30,7 +31,11 @@ export const countFailingEvents = async (database: ServiceDatabase): Promise<rea
                        order by indexed_due`;
       const text = `select ${retryColumns}, row_age as "rowAge", count(*) over ()::int as count
                     from (${firstRows(failing, maxCounted)}) failing order by row_age, due desc limit 1`;
-      newestOfStores.push(...(await readRetries<{ rowAge: number; count: number }>(database, { text, values: [consumer] })));
+      // A role that was not granted the table of retries must still see the service's other problems.
+      const found = await readRetries<{ rowAge: number; count: number }>(database, { text, values: [consumer] }).catch(
+        withoutAccess,
+      );
+      newestOfStores.push(...found);
     }
     const [newest] = newestOfStores.toSorted((a, b) => a.rowAge - b.rowAge);
     const count = newestOfStores.reduce((sum, each) => sum + each.count, 0);
@@ -43,9 +48,14 @@ export const countFailingEvents = async (database: ServiceDatabase): Promise<rea
 export const failingHandlers = async (database: ServiceDatabase): Promise<readonly SystemProblem[]> => {
   const failing = (await countFailingEvents(database)).filter(({ count }) => count > 0);
   return failing.map(({ consumer, count, newestError }) => {
-    const [firstLine] = newestError?.slice(0, maxErrorLength).split('\n') ?? [];
     const failures = `Its handlers have been failing on ${counted(count, 'event')} for over five minutes, and will try again.`;
-    const message = firstLine === undefined ? failures : `${failures} The newest error is "${firstLine}".`;
+    const message = newestError === null ? failures : `${failures} The newest error is "${shorten(newestError)}".`;
     return { service: consumer, code: 'handlers_failing', severity: 'warning', message };
   });
+};
+
+/** The start of the first line. It counts whole characters, so that it does not cut an emoji in half. */
+const shorten = (error: string): string => {
+  const [firstLine = ''] = error.split('\n');
+  return Array.from(firstLine).slice(0, maxErrorLength).join('');
 };

@@ -2,7 +2,7 @@ import type { RetryQuery } from '@ordermill/contracts/library';
 import { firstRows } from '@ordermill/eventing/internal';
 import { invalidField, isError } from '@ordermill/kernel';
 import { z } from 'zod';
-import { codeOf } from '../database/errors.js';
+import { codeOf, withoutAccess } from '../database/errors.js';
 import type { ServiceDatabase } from '../database/service-database.js';
 import { databasesOf, findByName, readAll } from '../database/services.js';
 import { serviceOf } from '../dead-letters/dead-letters.js';
@@ -28,7 +28,7 @@ interface RetryPage {
 export const listRetries = async (databases: readonly ServiceDatabase[], query: RetryQuery): Promise<RetryPage> => {
   const { service, consumer, limit, cursor } = query;
   const after = cursor === undefined ? undefined : parsePosition(cursor);
-  const chosen = databasesOf(databasesOf(databases, service), consumer && serviceOf(consumer));
+  const chosen = databasesOf(databases, service ?? (consumer && serviceOf(consumer)));
   const { results, unavailable } = await readAll(chosen, (database) => readEntries(database, consumer, after, limit + 1));
   // The sort is stable, so the entries of each consumer keep their order.
   const entries = results.flat().toSorted((a, b) => compareNames(a.retry.consumer, b.retry.consumer));
@@ -40,7 +40,10 @@ export const listRetries = async (databases: readonly ServiceDatabase[], query: 
   };
 };
 
-/** The retries of these events at one consumer. Jobs have no index of event ids, so this reads the whole backlog of a queue in PostgreSQL. */
+/**
+ * The retries of these events at one consumer, in the stores that the console's role may read. Jobs have no index of event ids, so this reads the
+ * whole backlog of a queue in PostgreSQL.
+ */
 export const findRetries = async (
   database: ServiceDatabase,
   consumer: string,
@@ -49,7 +52,7 @@ export const findRetries = async (
   const found: Retry[] = [];
   for (const { rows } of await storesOf(database)) {
     const text = firstRows(`select ${retryColumns} from (${rows}) retry where event_id = any($2)`, eventIds.length);
-    found.push(...(await readRetries(database, { text, values: [consumer, eventIds] })));
+    found.push(...(await readRetries(database, { text, values: [consumer, eventIds] }).catch(withoutAccess)));
   }
   return found;
 };

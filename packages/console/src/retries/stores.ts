@@ -19,7 +19,7 @@ export interface RetryStore {
 
 /**
  * A row can outlive its retry: an instance of 0.8.0 does not delete it, and a purged message never returns. So the events that the consumer has
- * handled are left out, and so are those that an operator has dealt with since. `offset 0` makes PostgreSQL look up each one, also without statistics.
+ * handled are left out, and so are those that an operator has given up since. `offset 0` makes PostgreSQL look up each one, also without statistics.
  */
 const onRabbitMq = (handledMessages: string): RetryStore => ({
   rows: `select source, id as event_id, event_type as type, null::text as subject, null::text as error, deliveries, first_failed_at,
@@ -28,7 +28,7 @@ const onRabbitMq = (handledMessages: string): RetryStore => ({
          where service = $1 and kind <> 'dead letter'
            and not exists (select from ${handledMessages} where source = retry.source and id = retry.id and service = $1 offset 0)
            and not exists (select from eventing.operations
-                           where event_id = retry.id and at > retry.sent_at
+                           where event_id = retry.id and action in ('discard', 'accept-loss') and at > retry.sent_at
                              and $1 in (regexp_replace(letter_id, '[.][^.]+$', ''), split_part(letter_id, ':', 2)) offset 0)`,
   order: ['indexed_due', 'source', 'event_id'],
 });
@@ -64,13 +64,13 @@ export const retryColumns = `$1::text as consumer, source, event_id as "eventId"
 
 /**
  * Runs a statement that selects `retryColumns` and perhaps more, and adds the errors of retries on RabbitMQ, which have a table of their own. Finds
- * nothing in a store that an earlier schema lacks, or that the console's role may not read.
+ * nothing in a store that an earlier schema lacks. Rejects if the console's role may not read the store, because no rows would look like good news.
  */
 export const readRetries = async <More extends object = object>(
   database: ServiceDatabase,
   statement: { readonly text: string; readonly values: readonly unknown[] },
 ): Promise<readonly (Retry & More)[]> => {
-  const rows = await database.query<Retry & More & { readonly source: string | null }>(statement).catch(withoutAccess);
+  const rows = await database.queryOptional<Retry & More & { readonly source: string | null }>(statement);
   const errorIds = rows.map(({ consumer, source, eventId }) =>
     source === null ? null : retryErrorId(consumer, { source, id: eventId }),
   );

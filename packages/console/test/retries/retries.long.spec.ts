@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { JourneyResponse, Page, RetryResponse, SystemProblem } from '@ordermill/contracts/library';
@@ -112,7 +113,8 @@ describe('Waiting retries', () => {
       `insert into eventing.operations (id, at, actor, action, letter_id, event_id) values
          (gen_random_uuid(), now(), 'ann', 'discard', 'billing.mail.' || gen_random_uuid(), $1),
          (gen_random_uuid(), now(), 'ann', 'accept-loss', 'billing:billing.mail', $2),
-         (gen_random_uuid(), now(), 'ann', 'discard', 'billing.' || gen_random_uuid(), $3)`,
+         (gen_random_uuid(), now(), 'ann', 'discard', 'billing.' || gen_random_uuid(), $3),
+         (gen_random_uuid(), now() + interval '1 second', 'a console whose clock is ahead', 'redrive', 'billing.mail.' || gen_random_uuid(), $3)`,
       [discarded, lost, ofOtherConsumer],
     );
     expect((await ops.list<RetryResponse>('/retries')).map(({ eventId }) => eventId)).to.deep.equal([ofOtherConsumer]);
@@ -135,6 +137,19 @@ describe('Waiting retries', () => {
     await old.stop();
     expect((await team.pool.query('select subject from eventing.letter_errors')).rows).to.deep.equal([{ subject: 'A-3' }]);
     expect((await ops.list<RetryResponse>('/retries')).map(({ subject }) => subject)).to.deep.equal(['A-3']);
+  });
+
+  it('are refused, and not shown as none, if the role may not read them', async () => {
+    await start('postgres');
+    const role = `reader_${randomUUID().replaceAll('-', '')}`;
+    await team.pool.query(`create role ${role}; grant usage on schema eventing to ${role};
+      grant select on all tables in schema eventing to ${role}; revoke select on eventing.retries from ${role}`);
+    const url = new URL(team.pool.options.connectionString ?? '');
+    url.searchParams.set('options', `-c role=${role}`);
+    const reader = await team.open({ databases: { billing: url.href } });
+    const { status, body } = await reader.call('GET', '/retries');
+    expect([status, body['detail']]).to.deep.equal([503, 'No database can be read: permission denied for table retries.']);
+    expect((await reader.call('GET', '/problems')).body['unavailable']).to.deep.equal([]);
   });
 
   it('refuse an unknown consumer, and a cursor that no page has given', async () => {

@@ -153,7 +153,7 @@ export class RetryRecorder implements CopyListener {
     await this.writeErrors(changes);
   }
 
-  /** Never rejects, and does not try again. The check for lost events needs only the rows, so they must not depend on the errors. */
+  /** Never rejects, and does not try again. The check for lost events needs only the rows, so a failure here must not count against them. */
   private async writeErrors(changes: readonly Change[]): Promise<void> {
     const { database, consumer, onError } = this.options;
     const now = performance.now();

@@ -75,6 +75,7 @@ export const expectAllHandled = async (orderIds: readonly string[], { databases,
   const events = [...new Map((await Promise.all(read)).flat().map((event) => [`${event.source} ${event.id}`, event])).values()];
   const actions = await Promise.all(databases.map((database) => database.auditOf(events.map(({ id }) => id))));
   const audit = groupBy(actions.flat(), ({ eventId }) => eventId);
+  const unhandled: Unhandled[] = [];
   for (const database of databases) {
     // Another consumer, such as that of webhooks, may be newer than an event. Nothing waits for it when its queues are empty.
     const filled = (await readQueues(broker, [database])).filter(({ role, ready }) => role !== 'dead letters' && ready > 0);
@@ -85,25 +86,37 @@ export const expectAllHandled = async (orderIds: readonly string[], { databases,
       const waiting = events
         .filter(({ type }) => [archiveService, ...recipientsOf(type), ...boundTo(type, behind)].includes(consumer))
         .filter(({ id }) => !atRest.has(`${consumer} ${id}`) && !isDiscarded(id, consumer, audit.get(id) ?? []));
-      if (waiting.length > 0) throw blocked(await explainWaiting(database, consumer, waiting));
+      if (waiting.length > 0) unhandled.push({ database, consumer, events: waiting });
     }
   }
+  // A retry comes first, because it can take far longer than two minutes.
+  for (const each of unhandled) await expectNoRetries(each);
+  const [first] = unhandled;
+  if (first)
+    throw blocked(
+      `The consumer "${first.consumer}" has not handled these events, or only just now: ${listEvents(first.events)}. Try again in two minutes. If its handler was added after the events were published, replay them to that consumer.`,
+    );
 };
 
-const explainWaiting = async (
-  database: ServiceDatabase,
-  consumer: string,
-  events: readonly { readonly id: string; readonly type: string; readonly subject: string }[],
-): Promise<string> => {
-  const describe = (some: typeof events): string => listOf(some.map(({ type, subject }) => `${type} of ${subject}`));
+interface Unhandled {
+  readonly database: ServiceDatabase;
+  readonly consumer: string;
+  readonly events: readonly { readonly id: string; readonly type: string; readonly subject: string }[];
+}
+
+const expectNoRetries = async ({ database, consumer, events }: Unhandled): Promise<void> => {
   const eventIds = events.map(({ id }) => id);
   const retries = await findRetries(database, consumer, eventIds);
-  if (retries.length === 0)
-    return `The consumer "${consumer}" has not handled these events, or only just now: ${describe(events)}. Try again in two minutes. If its handler was added after the events were published, replay them to that consumer.`;
+  if (retries.length === 0) return;
   const failed = events.filter(({ id }) => retries.some(({ eventId }) => eventId === id));
   const lastDue = new Date(Math.max(...retries.map(({ due }) => due.getTime())));
-  return `The consumer "${consumer}" failed on these events, and waits to retry them: ${describe(failed)}. The last retry is due at ${lastDue.toISOString().slice(0, 19).replace('T', ' ')} UTC. Try again two minutes after they are handled. The list of retries has their errors.`;
+  const time = `${lastDue.toISOString().slice(0, 19).replace('T', ' ')} UTC`;
+  throw blocked(
+    `The consumer "${consumer}" failed on these events, and waits to retry them: ${listEvents(failed)}. The last retry is due at ${time}. Try again two minutes after they are handled. The list of retries has their errors.`,
+  );
 };
+
+const listEvents = (events: Unhandled['events']): string => listOf(events.map(({ type, subject }) => `${type} of ${subject}`));
 
 /** The erasure reaches these events: they are in the database. */
 const readHeld = (database: ServiceDatabase, orderIds: readonly string[]): Promise<{ consumer: string; id: string }[]> =>
