@@ -139,7 +139,7 @@ describe('The console with the additions for the shop', () => {
         values ('voucher', '2099-01-02 03:04:05Z', 1, 'down', 'sent', 'order.sent', 'C-1', '', '{}')`);
     const database = new ServiceDatabase('voucher', url);
     const sources = { databases: [database], broker: undefined, letterStores: [], inboxMs: 86_400_000 };
-    const refusal = await expectAllHandled(['C-1'], sources).catch((error: Error) => error.message);
+    const refusal = await expectAllHandled(['C-1'], sources).catch(String);
     await database.close();
     await pool.query(`delete from eventing.jobs; delete from eventing.event_log where id = 'sent'`);
     expect(refusal).to.include('waits to retry them: order.sent of C-1. The last retry is due at 2099-01-02 03:04:05 UTC.');

@@ -3,7 +3,7 @@
 import type { Queryable } from '../core/database-client.js';
 import type { CloudEvent } from '../core/event.js';
 import { extensionsOf } from '../core/extensions.js';
-import { arrayOf, storable, uuidOf } from '../postgres/sql.js';
+import { arrayIn, arrayOf, storable, uuidOf } from '../postgres/sql.js';
 import { errorTextOf } from '../queue/stored-messages.js';
 
 /** The key of a row in eventing.retries, without its consumer. */
@@ -58,7 +58,7 @@ export const storeRetryErrors = async (
 export const deleteRetryErrors = async (database: Queryable, consumer: string, keys: readonly RetryKey[]): Promise<void> => {
   if (keys.length === 0) return;
   await database.query({
-    text: 'delete from eventing.letter_errors where id = any($1::text::uuid[])',
+    text: `delete from eventing.letter_errors where id = any (${arrayIn('$1', 'uuid')})`,
     values: [arrayOf(keys.map((key) => retryErrorId(consumer, key)))],
   });
 };
