@@ -80,7 +80,8 @@ export const throughMiddleware = async <Tx>(
     await middleware(call, next);
   } finally {
     state.hasEnded = true;
-    await state.running?.catch(() => undefined); // the error of the middleware comes first
+    // This only waits for the handler. Its error is thrown below, unless the middleware has thrown its own.
+    await state.running?.catch(() => undefined);
   }
   if (!state.running) throw misuse('returned without calling next()');
   await state.running;

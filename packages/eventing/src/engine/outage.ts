@@ -4,6 +4,7 @@ import { longestOutageMs, type Watchdog } from './watchdog.js';
 
 const pauseMs = { first: 100, longest: 2_000 };
 const slowMs = 1_000;
+/** This many failures in a row are needed before the step is blamed instead of the database. */
 const enoughFailures = 3;
 
 /** Tracks consecutive failures of one step while the database is unavailable. They do not count as attempts. */

@@ -18,12 +18,12 @@ export const requeued = (message: Message, failedAttempts: number): Outcome => {
  */
 export const afterRetryAfter = (policy: RetryPolicy, error: RetryAfter, failedAttempts: number, message: Message): Outcome => {
   const times = (failedAttempts > 0 ? 0 : (message.postponed?.times ?? 0)) + 1;
-  const isCounted = times >= maxPostponements;
-  const attempts = carriedAttempts(message) + failedAttempts + Number(isCounted);
-  if (isCounted && attempts >= policy.immediateTries) {
+  const countsAsFailure = times >= maxPostponements;
+  const attempts = carriedAttempts(message) + failedAttempts + Number(countsAsFailure);
+  if (countsAsFailure && attempts >= policy.immediateTries) {
     const cause = new Error(`the handler threw RetryAfter ${maxPostponements} times in a row`, { cause: error });
     return afterError(policy, cause, attempts, message);
   }
-  const postponed = { tries: attempts, times: isCounted ? 0 : times };
+  const postponed = { tries: attempts, times: countsAsFailure ? 0 : times };
   return { type: 'release', postponement: { ms: Math.max(1, Math.ceil(error.ms)), postponed } };
 };

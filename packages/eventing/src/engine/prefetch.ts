@@ -19,6 +19,7 @@ export interface Load {
 }
 
 const windowMs = 2_000;
+/** `usual` caps the growth, `highest` caps the starting value, and `bytes` is the memory for the waiting messages of the process. */
 const limits = { usual: 200, highest: 20_000, bytes: 64 * 1024 * 1024 };
 
 /**
@@ -48,9 +49,12 @@ export class Prefetch {
 
   /** Call it when a message has arrived, and has taken a slot if it can. */
   arrived(bytes: number, load: Load): void {
+    // A moving average, in which the newest message weighs one sixteenth.
     this.averageBytes = ((this.averageBytes ?? bytes) * 15 + bytes) / 16;
     this.bytesOfOthers = load.bytesOfOthers ?? 0;
-    if (this.value >= 2 * this.maxByMemory) this.change(this.value);
+    const isFarOverMemory = this.value >= 2 * this.maxByMemory;
+    // `change` lowers the value to what fits into memory.
+    if (isFarOverMemory) this.change(this.value);
     else this.fillEmptySlots(load);
   }
 
@@ -90,7 +94,8 @@ export class Prefetch {
    * fetches more. Three quarters count as full, because the broker may not have received the latest acknowledgements yet.
    */
   private fillEmptySlots({ held, following, hasFreeSlot }: Load): void {
-    if (hasFreeSlot && following > 0 && held >= 0.75 * this.value && held < this.max) this.grow(2 * this.value);
+    const isBlockedBySubjects = hasFreeSlot && following > 0 && held >= 0.75 * this.value;
+    if (isBlockedBySubjects && held < this.max) this.grow(2 * this.value);
   }
 
   /** Grows only if the number can at least double, or reach its maximum. */

@@ -46,6 +46,10 @@ interface Waiter<Work> {
   readonly resolve: (permit: Permit | undefined) => void;
 }
 
+/**
+ * An instance that lacks tokens asks again within `longestWait`, or within `shared` if another instance holds some. It reports used tokens within
+ * `report`.
+ */
 const milliseconds = { lease: 3_000, longestWait: 4_000, shared: 250, report: 100 };
 
 /**
@@ -114,8 +118,8 @@ export class RateLimiter<Work> {
   }
 
   private get next(): Waiter<Work> | undefined {
-    const isUrgent = this.options.favoursUrgent?.() ?? true;
-    return this.waiters.find((waiter) => waiter.isUrgent === isUrgent) ?? this.waiters[0];
+    const prefersUrgent = this.options.favoursUrgent?.() ?? true;
+    return this.waiters.find((waiter) => waiter.isUrgent === prefersUrgent) ?? this.waiters[0];
   }
 
   /** Schedules the next request to the database, unless one is due sooner. */
@@ -127,6 +131,7 @@ export class RateLimiter<Work> {
     this.running ??= this.run();
   }
 
+  /** Sends requests until none is scheduled. `requestIn` and `drain` change `requestAt` and `isDraining` meanwhile, and wake the loop. */
   private async run(): Promise<void> {
     // Calls of `take` in the same tick share the first request.
     await Promise.resolve();
@@ -163,6 +168,7 @@ export class RateLimiter<Work> {
       this.failures = 0;
       this.grant(granted);
       if (granted < wanted) {
+        // Another instance may return its tokens early, so ask again about four times per window.
         const sharedMs = isShared ? Math.min(Math.max(perMs / 4, 5), milliseconds.shared) : Infinity;
         this.freeAt = performance.now() + Math.min(nextMs, sharedMs, milliseconds.longestWait);
         if (this.permits.size === 0 && this.begun === 0) blockedMs = nextMs;
@@ -177,6 +183,7 @@ export class RateLimiter<Work> {
     for (const resolve of asking) resolve(blockedMs);
     if (this.isDraining) return;
     if (this.waiters.length > 0) this.requestIn(this.freeAt - performance.now());
+    // Each request renews the lease, so send one well before the open permits expire.
     if (this.permits.size > 0) this.requestIn(milliseconds.lease / 3);
   }
 
@@ -187,6 +194,7 @@ export class RateLimiter<Work> {
       left -= next.handlerCalls;
       next.resolve(this.permitOf(next.handlerCalls));
     }
+    // The report returns the tokens that no waiter could use.
     if (left > 0) this.report();
   }
 
@@ -216,7 +224,7 @@ export class RateLimiter<Work> {
     return permit;
   }
 
-  /** Schedules a report. Calls that are reported together all count from the time of the last one. */
+  /** Schedules a report. It waits at most 1% of the window, because calls that are reported together count from the time of the last one. */
   private report(): void {
     this.requestIn(Math.min(this.options.perMs / 100, milliseconds.report));
   }

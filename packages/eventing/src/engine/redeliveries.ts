@@ -27,6 +27,8 @@ export class Redeliveries {
         task.message.redelivered ? this.countCrashes(task, () => this.crashes.count(event.id, task.message.body)) : 0,
       ),
     );
+    // Each entry is a count that includes this delivery, so only a count above 1 marks a suspect. If the count could not be stored, the entry is the
+    // message's outcome instead.
     if (counts.every((count) => typeof count === 'number' && count <= 1)) return this.handle(tasks);
     for (const [index, one] of tasks.entries()) {
       const count = counts[index] ?? 0;
@@ -45,10 +47,11 @@ export class Redeliveries {
     if (limiter && !permit) return this.inFlight.finish([one], this.inFlight.returned(task));
     const run = async (isAlone: boolean): Promise<void> => {
       one.isSuspect = true;
-      const alone = isAlone ? await this.countCrashes(task, () => crashes.countAlone(event.id, body)) : 0;
-      if (typeof alone !== 'number') return this.inFlight.finish([one], alone);
-      // The first counted crash happened among other handlers. The counts stay, because the process may end before the dead letter is stored.
-      return alone >= maxCrashes ? this.inFlight.settle(task, crashed, event) : this.handle([one], permit);
+      const aloneCount = isAlone ? await this.countCrashes(task, () => crashes.countAlone(event.id, body)) : 0;
+      if (typeof aloneCount !== 'number') return this.inFlight.finish([one], aloneCount);
+      // `aloneCount` includes this run, which makes up for the one crash that was counted among other handlers. Unlike `finish`, `settle` keeps the
+      // counts, because the process may end before the dead letter is stored.
+      return aloneCount >= maxCrashes ? this.inFlight.settle(task, crashed, event) : this.handle([one], permit);
     };
     // A suspect that waits long for its turn is released like other work, so that another instance can take it.
     const waiting = new AbortController();

@@ -10,6 +10,7 @@ export const delayAfter = (policy: RetryPolicy, failedDeliveries: number, random
 export const longestRetryMs = ({ delays, jitter }: RetryPolicy): number =>
   delays.reduce((total, delay) => total + delay * (1 + jitter), 0);
 
+/** Varies the nominal delay `tier` by up to the fraction `jitter` in either direction. */
 export const varied = (tier: number, jitter: number, random: number): Delay => ({
   tier,
   ms: Math.round(tier * (1 + jitter * (2 * random - 1))),

@@ -121,7 +121,9 @@ export class Scheduler {
     const { message, work } = first.task;
     const isTimer = first.event.source === timerSource && !message.envelope;
     const failed = afterError(policy, error, carriedAttempts(message) + failedAttempts + 1, message, isTimer);
-    if (failed.failure.reason === 'exhausted' && !work.isUrgent && !isAmongSuccesses) this.failuresInARow += 1;
+    // Permanent errors, timers, and failures in a batch that partly succeeded do not suggest that all events will fail.
+    const countsTowardsThrottle = failed.failure.reason === 'exhausted' && !work.isUrgent && !isAmongSuccesses;
+    if (countsTowardsThrottle) this.failuresInARow += 1;
     watchdog?.progress();
     await this.inFlight.finish([first], withFailedAttempts(policy, failed, message, failedAttempts));
   }
@@ -166,6 +168,7 @@ export class Scheduler {
   /** After many failed events in a row, events are handled one by one, with this pause before each. Undefined while there is no throttling. */
   private get throttleMs(): number | undefined {
     const { throttleAfter, concurrency = 1 } = this.options;
+    // The pause doubles once per `concurrency` failures, because that many events can fail at the same time.
     const excess = Math.floor((this.failuresInARow - throttleAfter) / concurrency);
     return excess >= 0 ? pauseBefore(excess, 1, throttlePauses) : undefined;
   }

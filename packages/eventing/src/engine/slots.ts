@@ -55,7 +55,7 @@ const bytesPerSlot = 1024 * 1024;
  * are kept unparsed.
  */
 const waitingBytes = new ByteBudget(2 * bytesPerSlot);
-/** Its limit is set by the consumer with the most slots. */
+/** The budget for the messages in all slots of the process. Its limit is set by the consumer with the most slots. */
 const runningBytes = new ByteBudget(0);
 /** After saturation, a free slot waits this long, so that both timers and events have arrived before it chooses between them. */
 const refillMs = 100;
@@ -77,7 +77,7 @@ export class Slots implements Load {
   private readonly ready = { timers: [] as string[], events: [] as string[] };
   private readonly watched = new WeakSet<AbortSignal>();
   private readonly bytes = { waiting: waitingBytes.share(), running: runningBytes.share() };
-  private waiting = 0;
+  private waitingCount = 0;
   private readonly occupied = new Set<Slot>();
   /** Subjects that have left `ready` for a slot that is about to become free. See postgres/chain.ts. */
   private readonly reserved = new Map<Slot, { readonly subject: string; readonly expiry: NodeJS.Timeout }>();
@@ -115,7 +115,7 @@ export class Slots implements Load {
 
   /** The number of messages that wait behind an earlier message of their subject. */
   get following(): number {
-    return Math.max(0, this.waiting - this.ready.timers.length - this.ready.events.length - this.reserved.size);
+    return Math.max(0, this.waitingCount - this.ready.timers.length - this.ready.events.length - this.reserved.size);
   }
 
   get bytesOfOthers(): number {
@@ -150,7 +150,7 @@ export class Slots implements Load {
   shed(time: number): void {
     const { timers, events } = this.ready;
     const hasWaited = (subject: string): boolean => (this.subjects.get(subject)?.[0]?.readyAt ?? Infinity) < time;
-    // A message that waits for memory may get it at any time, without a slot of this consumer becoming free.
+    // With a slot free, messages wait only for memory. That is no saturation, which ends only when a slot of this consumer finishes.
     if (this.occupied.size < this.options.concurrency || !(timers.some(hasWaited) || events.some(hasWaited))) return;
     for (const subject of [...timers.splice(0), ...events.splice(0)]) {
       this.release(() => true, [this.subjects.get(subject) ?? []]);
@@ -182,7 +182,7 @@ export class Slots implements Load {
         group: batchBy && groupOf(decoded.event, batchBy),
       };
       const earlier = this.subjects.get(subject);
-      this.waiting += 1;
+      this.waitingCount += 1;
       this.bytes.waiting.add(length);
       if (earlier) {
         if (earlier.length === 0) waiting.readyAt = performance.now();
@@ -196,8 +196,9 @@ export class Slots implements Load {
     }
   };
 
+  /** Takes a message out of the counts of waiting messages and bytes. */
   private leave({ task }: Waiting): Task {
-    this.waiting -= 1;
+    this.waitingCount -= 1;
     this.bytes.waiting.remove(task.message.body.length);
     return task;
   }
@@ -281,6 +282,7 @@ export class Slots implements Load {
     }
   }
 
+  /** Implements `ReserveNext` for a slot that is handling `present`. It reserves nothing while timers wait or the consumer is saturated. */
   private reserveNext(taken: Slot, present: DecodedTask, test: MessageTest): CloudEvent | undefined {
     const { timers, events } = this.ready;
     const [subject] = events;

@@ -8,7 +8,7 @@ import type { DecodedTask } from './tasks.js';
 
 /** A delay between `min` and `max` milliseconds counts as short. If the policy has no such delay, `otherwise` is used. */
 const short = { min: 100, max: 14_500, otherwise: 5_000 };
-/** With its jitter, the longest pause is still a short delay. */
+/** The limits of the pauses in `afterBookkeepingFailure`. With its jitter, the longest pause is still a short delay. */
 const growing = { min: 100, max: 12_000, jitter: 0.2 };
 const gracePeriodMs = 600_000;
 

@@ -52,7 +52,7 @@ export class Watchdog {
     return callers.map(() => works === true);
   });
 
-  /** Call this before the consumer takes on work. */
+  /** Call this before the consumer takes on work. If the consumer was idle, this restarts the clocks, so that idle time is not taken for a stall. */
   begin(): void {
     if (this.options.isBusy() || this.isSuspended || this.hasJustFailed) return;
     this.workedAt = performance.now();
@@ -99,7 +99,8 @@ export class Watchdog {
     const wasSuspended = this.isSuspended;
     const isQuiet = (wasSuspended || isBusy()) && quietMs > probeAfterMs;
     // If this process was frozen, it has not probed the database yet, so the silence proves nothing.
-    this.isSuspended = isQuiet && quietMs > longestOutageMs && (wasSuspended || this.isProbing || this.hasProbeFailed);
+    const hasProbedInVain = wasSuspended || this.isProbing || this.hasProbeFailed;
+    this.isSuspended = isQuiet && quietMs > longestOutageMs && hasProbedInVain;
     if (isQuiet && !this.isProbing) {
       this.isProbing = true;
       void this.canWork().then(() => (this.isProbing = false));
@@ -124,7 +125,7 @@ export class Watchdog {
     return [{ code: 'stalled', message }];
   }
 
-  /** Messages that were postponed by an outage are redelivered within `longestOutageMs`. */
+  /** Whether messages that an outage has postponed may still be waiting. They are redelivered within `longestOutageMs`. */
   private get hasJustFailed(): boolean {
     return this.failedAt > this.progressAt && performance.now() - this.failedAt < longestOutageMs;
   }

@@ -25,6 +25,7 @@ export class NameConflict extends Error {
 
 // A unique violation, a serialization failure, a deadlock, and the division by zero of `failUnless` in transaction.ts.
 const conflict = /^(23505|40001|40P01|22012)$/;
+// Text with a character that PostgreSQL cannot store, such as NUL.
 const unstorable = /^(22021|22P05)$/;
 // 22P02 is any malformed value. Among our parameters that is only JSON with half of a surrogate pair.
 const isBrokenJson = (error: unknown): boolean =>

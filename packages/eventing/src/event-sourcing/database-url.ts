@@ -13,7 +13,7 @@ export const normalizeDatabaseUrl = (url: string): string => {
 /** The database that a URL leads to. It asks the driver, because a URL without a path means the database that is named like the user. */
 export const databaseOfUrl = (url: string): string => {
   const withoutFiles = new URL(normalizeDatabaseUrl(url));
-  // The driver would read the certificates that these name.
+  // With these parameters, the driver would read certificate files.
   for (const parameter of ['sslcert', 'sslkey', 'sslrootcert', 'sslmode']) withoutFiles.searchParams.delete(parameter);
   return new pg.Client(withoutFiles.href).database ?? '';
 };

@@ -60,7 +60,8 @@ export class EventSourcedRepository<State, Event extends DomainEvent, Row extend
         const state = (stream.events as unknown as readonly Event[]).reduce(after, initial);
         return { state, events: decide(state) };
       };
-      // An outdated stream does no harm if the decision appends events: then the commit fails, and the work runs again.
+      // A stream that may be outdated is good enough if the decision appends events, because the commit then detects the conflict, and the work runs
+      // again. Any other decision is made again on the current stream.
       const appending = stream.isCurrent ? undefined : ifAppending(decideNow);
       if (!appending) await this.unitOfWork.refresh(stream, summary);
       const { state, events } = appending ?? decideNow();

@@ -29,7 +29,7 @@ export const listOf = (service: string, isShared: boolean, own: readonly Migrati
     ? { table: `${commonList.table}_${service}`, migrations: own }
     : { table: 'migrations', migrations: [...commonMigrations, ...own] };
 
-/** Needs a data source of its own, because each has only one list. */
+/** Runs the migrations of `commonList`. They need a data source of their own, because a data source has only one list. */
 export const migrateCommonTables = async ({ options }: DataSource): Promise<void> => {
   const { table, migrations } = commonList;
   const common = new DataSource({ ...options, entities: [], migrations: [...migrations], migrationsTableName: table });
@@ -41,7 +41,7 @@ export const migrateCommonTables = async ({ options }: DataSource): Promise<void
   }
 };
 
-/** Only reads, whereas TypeORM's own check creates a missing list, which must not happen without the migration lock. */
+/** Whether a migration has yet to run. TypeORM's own check creates a missing list, which must not happen without the migration lock. */
 export const hasUnlistedMigrations = async (database: MigratedDatabase): Promise<boolean> => {
   const { options, migrations } = database.dataSource;
   if (!(await areListed(database, options.migrationsTableName ?? 'migrations', migrations))) return true;

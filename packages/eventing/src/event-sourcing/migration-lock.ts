@@ -34,7 +34,7 @@ export const withMigrationLock = async (
     if (attempt === Math.ceil(quietMs / retryMs)) onWait?.();
     await sleep(retryMs, undefined, { signal: ownSignal });
   }
-  // After a failure, such as a missing right, the next call tries again.
+  // If this statement fails, for example for lack of a privilege, the next tick tries again.
   const watch = setInterval(() => void pool.query(disconnectBlockingWaiters).catch(() => undefined), watchMs);
   try {
     await work();

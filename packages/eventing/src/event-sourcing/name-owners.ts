@@ -43,6 +43,7 @@ export const claimTablesOfEntities = async (database: MigratedDatabase): Promise
 export const migrateAndClaimTables = async (database: MigratedDatabase): Promise<void> => {
   const home = await readHomeSchema(database);
   const before = await listTables(database, home);
+  // Frees the names of tables that no longer exist.
   await database.query({ text: `delete from eventing.name_owners where kind = 'table' and name <> all($1)`, values: [before] });
   await claimTablesOfEntities(database);
   const ofOthers = await listRelationsOfOthers(database, home);

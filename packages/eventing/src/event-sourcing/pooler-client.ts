@@ -52,7 +52,7 @@ export class PoolerClient extends pg.Client {
       const settings: Settings =
         this.searchPath === undefined ? this.settings : [...this.settings, ['search_path', this.searchPath]];
       const query = new QueryWithSettings({ ...config }, settings, this.session, (error, result) => {
-        // A program that sets the path outside a transaction relies on a session of its own, so its choice stays.
+        // A program that sets `search_path` outside a transaction relies on a session of its own, so this client stops overriding the path.
         if (!error && query.hasSettings && setsSearchPath.test(config.text)) this.searchPath = undefined;
         if (!error) resolve(result);
         else if (query.hasSettings && mustRunAlone.test(codeOf(error))) resolve(super.query(config));
@@ -78,6 +78,7 @@ class QueryWithSettings extends (pg.Query as unknown as QueryClass) {
   }
 
   override submit(connection: pg.Connection): void {
+    // 'I' means idle: no transaction is open, so this statement begins one. A statement with parameters gets its settings in `prepare`.
     this.hasSettings = this.session.status === 'I';
     if (!this.hasSettings || this.requiresPreparation()) return super.submit(connection);
     // Unlike a SELECT, SET takes no snapshot, so the text may still choose an isolation level.

@@ -29,6 +29,7 @@ export const readSearchPath = async (client: pg.Client): Promise<string | undefi
   const { path, source, builtIn, configured } = session;
   // The pooler may choose the path itself, as with `connect_query` in PgBouncer.
   if (source === 'client' || source === 'session') return path === configured ? path : undefined;
+  // If the session's path came from an `alter role` or `alter database` that has since been reset, the built-in default applies again.
   const wasConfigured = ['global', 'database', 'user', 'database user'].includes(source);
   return configured ?? (wasConfigured ? builtIn : path);
 };

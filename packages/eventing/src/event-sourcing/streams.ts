@@ -128,7 +128,10 @@ const readStreams = (waiting: ReadonlyMap<string, Read>): DatabaseStatement => {
 
 const limits = { streams: 1_000, milliseconds: 30_000 };
 
-/** Streams that this process has written within the last minute. Another process may have changed them since. */
+/**
+ * Streams that this process has written within about the last minute. Another process may have changed them since. They are kept in two generations:
+ * when `newer` reaches one of the `limits`, it replaces `older`.
+ */
 export class RecentStreams {
   private newer = new Map<string, Stream>();
   private older = new Map<string, Stream>();

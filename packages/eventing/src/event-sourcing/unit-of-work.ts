@@ -67,7 +67,7 @@ export class PostgresUnitOfWork extends Inbox {
     this.reader = new StreamReader(database, catalog);
     this.committer = new Committer(database);
     this.crashes = crashCounts(database, this.service);
-    // After a failover, the new server may have lost the last changes.
+    // A closed connection may mean a failover. The new server may have lost the last changes, so the cached streams are dropped.
     database.pool.on('remove', () => (this.recent = new RecentStreams()));
   }
 
@@ -129,7 +129,7 @@ export class PostgresUnitOfWork extends Inbox {
           failed.clear();
           const rest = events.filter((event) => !remaining.has(event));
           const fresh = withoutRepeats(rest, readsInbox || transaction.isRepeated ? await this.handledBefore(rest) : []);
-          // A timer is handled once because its row is deleted.
+          // A timer needs no inbox record, because deleting its row ensures that it is handled once.
           const messages = fresh.filter(({ source }) => source !== timerSource);
           transaction.handled.push(...messages.map((event) => handledEvent(event, triesOf(event))));
           const handleInOrder = async (group: readonly CloudEvent[]): Promise<void> => {
@@ -148,10 +148,12 @@ export class PostgresUnitOfWork extends Inbox {
         });
         return events.filter((event) => remaining.has(event));
       } catch (error) {
+        // No event is to blame for an outage or a failed commit.
         if (isOutage(error) || failed.size === 0) throw error;
-        const fresh = withoutRepeats([...failed], await this.handledBefore([...failed]));
-        if (events.length === 1 && fresh.length === 1) throw error;
-        for (const event of fresh) remaining.add(event);
+        // A handler may fail because its event is a duplicate. That failure does not count, and the next pass skips the event.
+        const failedAndNew = withoutRepeats([...failed], await this.handledBefore([...failed]));
+        if (events.length === 1 && failedAndNew.length === 1) throw error;
+        for (const event of failedAndNew) remaining.add(event);
       }
     }
   }
@@ -223,7 +225,7 @@ export class PostgresUnitOfWork extends Inbox {
     if ('cancel' in change) return void transaction.timers.set(change.cancel, null);
     const newest = transaction.events.findLast((event) => event.stream === stream.name && !event.internal);
     const metadata = { ...this.flowOf(stream), ...(newest ? { causationid: newest.id } : {}) };
-    // A row has the database's time, which tests cannot move.
+    // The timer's row uses the database's clock, which tests cannot move, so their offset is subtracted.
     const due = new Date(change.set.due.getTime() - this.offsetMs());
     transaction.timers.set(change.set.key, { id: newId(), metadata, ...change.set, due });
   }
@@ -264,11 +266,12 @@ export class PostgresUnitOfWork extends Inbox {
     });
   }
 
+  /** The metadata that ties a new event or timer to its trace, its correlation and its cause. Gives the stream a correlation id if it has none. */
   private flowOf(stream: Stream) {
     const cause = this.ambient.getStore()?.cause;
     const causationid = cause && causationOf(cause);
     stream.correlationId ??= cause?.correlationid ?? newId();
-    // In Node.js 20, an object that begins with a spread and gets more properties takes 2 µs longer.
+    // The spread comes last, because in Node.js 20, an object that begins with a spread and gets more properties takes 2 µs longer.
     return {
       traceparent: currentTrace(cause),
       correlationid: stream.correlationId,

@@ -67,17 +67,17 @@ export const readPage = async <Row extends { readonly createdAt: Date }>(
     ? `select stored.* from (${candidates(parameter, page)}) candidate
        cross join lateral (select * from ${tablePath} where ${keyColumn} = candidate.${keyColumn} offset 0) stored`
     : `select * from ${tablePath} where ${page}`;
-  // PostgreSQL decompresses values when it puts them into an array, which is much faster than converting them to text.
+  // To measure a row's uncompressed size, its jsonb values are put into an array. That is much faster than converting them to text.
   const large = columns.filter(({ type }) => type === 'jsonb').map(({ databaseName }) => databaseName);
   const size = large.length > 0 ? `pg_column_size(array[${large.join(', ')}])` : '0';
   const selected = columns.map(({ databaseName, propertyName }) => `"${databaseName}" as "${propertyName}"`).join(', ');
-  const found = await database.query<Row & Found>({
+  const fetched = await database.query<Row & Found>({
     text: `select ${selected}, found from ${firstMebibyte(query, order, size)}`,
     values,
   });
-  const rows = found.slice(0, limit).map(({ found: _found, ...row }) => row as unknown as Row);
+  const rows = fetched.slice(0, limit).map(({ found: _found, ...row }) => row as unknown as Row);
   const last = rows.at(-1);
-  const hasMore = (found[0]?.found ?? 0) > rows.length;
+  const hasMore = (fetched[0]?.found ?? 0) > rows.length;
   return { rows, nextCursor: hasMore && last ? writeCursor(last.createdAt, String(last[key])) : null };
 };
 

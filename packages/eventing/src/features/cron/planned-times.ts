@@ -53,7 +53,8 @@ export const planOf = (definition: ScheduleDefinition, first: number, now: numbe
   const next = nextAfter(now);
   if (definition.missed !== 'skip')
     return { runs: lastTimes(nextAfter, first, now, definition.missed === 'all' ? maxMissed : 1), next };
-  return { runs: now - first < toleratedMs && nextAfter(first) > now ? [first] : [], next };
+  const isOnlySlightlyLate = now - first < toleratedMs && nextAfter(first) > now;
+  return { runs: isOnlySlightlyLate ? [first] : [], next };
 };
 
 /**
@@ -61,6 +62,7 @@ export const planOf = (definition: ScheduleDefinition, first: number, now: numbe
  * ones begin.
  */
 const lastTimes = (nextAfter: (after: number) => number, first: number, now: number, count: number): readonly number[] => {
+  // Returns at most `count + 1` times, which is enough to show that `start` is too early.
   const timesFrom = (start: number): readonly number[] => {
     const times = [];
     for (let time = start; time <= now && times.length <= count; time = nextAfter(time)) times.push(time);

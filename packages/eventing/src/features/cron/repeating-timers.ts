@@ -73,7 +73,8 @@ class RepeatingTimers {
 
   /** After a gap, only the latest missed time runs. A run that has begun keeps its time. */
   private async skipMissed(message: Message, repeat: Repeat): Promise<Message> {
-    if (message.failedDeliveries > 0 || message.redelivered || message.postponed) return message;
+    const hasBegun = message.failedDeliveries > 0 || message.redelivered || message.postponed;
+    if (hasBegun) return message;
     const event = eventOf(message);
     const planned = Date.parse(event.time);
     const now = (await this.readNow(undefined)) + this.context.offsetMs();

@@ -78,7 +78,8 @@ export const planRuns = async (
   for (const found of rows.map((row) => JSON.parse(row.found) as Found)) {
     const { name, version, due, now } = found;
     try {
-      if (due <= now && !found.hasRuns && dueSchedules < limit) {
+      const needsPlan = due <= now && !found.hasRuns;
+      if (needsPlan && dueSchedules < limit) {
         const { runs, next } = planOf(found, due + offsetMs, now + offsetMs);
         plans.push({ name, version, runs: runs.map((time) => time - offsetMs), next: `${next - offsetMs}` });
       }

@@ -135,6 +135,7 @@ const readRun = ({ body }: Message): CloudEvent | undefined => {
   }
 };
 
+/** Passes each message separately, but concurrently, to its processor. A message without a processor is released. */
 const oneByOne =
   (processorFor: (message: Message) => Processor | undefined): Processor =>
   (messages, signal) =>

@@ -29,20 +29,24 @@ export const parseFilter = (service: string, given: EraseFilter): Filter => {
   return { service, subject: given.subject, extensions: extensions && Object.entries(extensions).map(spellingsOf) };
 };
 
-/** An id from a URL is text, although the event may have it as a number. Groups do not tell the two apart either. */
+/**
+ * The JSON forms of an extension: as text, and also as a number or boolean if it reads as one. A caller may take an id from a URL as text, although
+ * the event has it as a number.
+ */
 const spellingsOf = ([name, value]: readonly [string, unknown]): readonly string[] => {
   const text = String(value);
   const others = /^(?:true|false|0|-?[1-9]\d{0,9})$/.test(text) ? [JSON.parse(text) as unknown] : [];
   return [text, ...others].map((spelling) => JSON.stringify({ [name]: spelling }));
 };
 
+/** SQL: the row has every extension of the filter, in one of its spellings. */
 export const hasAll = ({ extensions = [] }: Filter, parameter: Parameter, has: Target['hasExtensions']): string =>
   [
     'true',
     ...extensions.map((spellings) => `(${spellings.map((json) => has?.(`${parameter(json)}::text::jsonb`)).join(' or ')})`),
   ].join(' and ');
 
-/** SQL: a consumer's name is its service's name, followed by a dot or a space if there is more. */
+/** SQL: the row belongs to the filter's service. The column `owner` holds the service's name, followed by a dot or a space if there is more. */
 export const isOwn = (owner: string, { service }: Filter): string => `substring(${owner} from '^[^. ]*') = ${literalOf(service)}`;
 
 export const hasSubject = ({ subject }: Filter, parameter: Parameter): string =>

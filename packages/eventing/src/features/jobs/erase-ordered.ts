@@ -6,6 +6,8 @@ import { noteErased, rowsPerStep, type Step } from './erase-rows.js';
 import { hasRunningSaga, inBody } from './erase-tables.js';
 
 const lowestUuid = '00000000-0000-0000-0000-000000000000';
+/** A step reads fewer subjects than other tables' rows, because each subject can have many events. */
+const subjectsPerStep = rowsPerStep / 10;
 
 /**
  * The events of ordered consumers. A subject's remaining events get new positions, because its positions must have no gaps. That cannot be done while
@@ -25,8 +27,10 @@ export async function* eraseOrdered(database: Queryable, filter: Filter): AsyncG
 const buildStep = (filter: Filter, after: string): Statement =>
   statementOf((parameter) => {
     const rows = `select * from eventing.held_subjects where id > ${parameter(after)}::text::uuid order by id`;
-    // A subject is skipped if it has changed since this statement began, because the statement does not see its newest events.
-    return `with passed as (${firstRows(rows, rowsPerStep / 10)}),
+    // `passed` holds this step's subjects, and `locked` those that can be changed now. A subject that has changed since the statement began is not
+    // locked, because the statement does not see its newest events. In a locked subject, the matching events are deleted, and the others move behind
+    // the old `tail`. The subject is then `emptied`, `restarted` if it lost its first event, or else `shortened`.
+    return `with passed as (${firstRows(rows, subjectsPerStep)}),
               event as (
                 select id, consumer, source, subject, event_id, position, is_match from passed, lateral (
                   select event_id, position, ${hasAll(filter, parameter, inBody)} as is_match from eventing.held_events where subject_id = passed.id offset 0) own
@@ -60,5 +64,5 @@ const buildStep = (filter: Filter, after: string): Statement =>
               shortened as (
                 update eventing.held_subjects set head = tail + 1, tail = tail + kept from subject where id = key and kept > 0 and not loses_first)
               select (select count(*)::integer from event where is_match) as matching, (select count(*)::integer from deleted) as deleted,
-                (table skipped) as skipped, (select id::text from passed order by passed.id offset ${rowsPerStep / 10 - 1}) as last`;
+                (table skipped) as skipped, (select id::text from passed order by passed.id offset ${subjectsPerStep - 1}) as last`;
   });

@@ -43,6 +43,7 @@ const buildStep = (target: Target, filter: Filter, action: Action, after: readon
     const rows = `select ctid as place, ${columns.join()} from ${table}
                     where ${narrowed} and ${values ? `(${columns.join()}) > (${values.join()})` : 'true'} order by ${columns.join()}`;
     const matches = isMatch(target, filter, parameter);
+    // `passed` holds this step's rows, whether they match or not. A matching row is deleted if it can be locked and `release` allows it.
     return `with passed as (${firstRows(rows, rowsPerStep)}),
               matching as (select ctid as place from ${table} where ctid = any (array(select place from passed)) and coalesce(${matches}, false)),
               locked as materialized (

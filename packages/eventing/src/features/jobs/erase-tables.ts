@@ -1,6 +1,6 @@
 import { publishedEvents } from '../../outbox/retention.js';
 
-/** A table that stores something about events. All fields are SQL. */
+/** A table that stores something about events. All strings are SQL. */
 export interface Target {
   readonly table: string;
   /** The columns of the primary key, with their types. */
@@ -13,7 +13,7 @@ export interface Target {
   readonly hasSubjectIndex?: true;
   /** Whether a row has the extensions of a jsonb value. Absent if the table has no extensions. */
   readonly hasExtensions?: (extensions: string) => string;
-  /** Whether a locked row may be deleted. If not, it stops what it can of the row's work. See postgres/functions/erasing.sql. */
+  /** Whether a locked row may be deleted. The condition may also stop the row's work. See postgres/functions/erasing.sql. */
   readonly release?: string;
   /** Whether a row can be the only sign that its consumer has received the event in `event_id`. */
   readonly isReceipt?: string;

@@ -73,7 +73,7 @@ export const expectKnown = async (database: Queryable, service: string, consumer
 };
 
 export interface JobRead extends JobKey {
-  /** Without it, a job that has no result reads as unknown, which is enough for a caller that waits for its end. */
+  /** Whether to search the queue for a job that has no result. If false, such a job reads as unknown, which is enough while waiting for its end. */
   readonly needsQueue: boolean;
 }
 
@@ -132,7 +132,7 @@ const readStatement = `
     on ended.state = 'cancelled' or coalesce(ended.ended_at > now() - known.results_ms * interval '1 millisecond', true)
   where place * 0 = 0 order by place`;
 
-/** A result can have 64 KiB. */
+/** Limits the size of a response, because each job's result can have 64 KiB. */
 const jobsPerStatement = 200;
 
 export const readJobs = async (database: Queryable, reads: readonly JobRead[]): Promise<readonly StoredJob[]> => {
@@ -181,7 +181,7 @@ export const cancelJobIn = async <Tx>(client: Pick<DatabaseClient<Tx>, 'queryIn'
   const [stored] = await readJobs(database, [{ ...job, needsQueue: false }]);
   if (stored?.isUntracked) throw notTracked(job.consumer);
   const isQueuedAgain = stored?.ended?.state === 'failed' && stored.queued !== null;
-  // The inbox also knows jobs whose result has expired.
+  // The statement checks the inbox too, because it still knows a finished job whose result has expired.
   const [row] = await writeIn<{ count: number | string }, Tx>(client, tx, {
     text: `with cancelled as (
              insert into eventing.job_results as known (consumer, source, event_id, state, is_new_cancellation)

@@ -50,7 +50,7 @@ interface Ending {
 const pollMs = 1_000;
 const maxResultBytes = 64 * 1024;
 
-/** Redriven timers and runs of schedules arrive among the events. */
+/** Redriven timers and runs of schedules arrive among the events, but are not tracked as jobs. */
 const isJob = ({ source }: CloudEvent): boolean => source !== timerSource && source !== scheduleSource;
 
 /** Records how the jobs of a consumer with `trackJobs` end, and stops those that were cancelled. See results.ts. */
@@ -140,7 +140,7 @@ export class Tracker {
   /** Removes cancelled jobs that would otherwise wait for a retry or for their group. */
   private async removeCancelled(): Promise<void> {
     const { database, consumer } = this.options;
-    // A job that is being settled is skipped, so a cancellation is applied several times.
+    // The statement skips a job that is claimed or locked, so a cancellation stays new for 5 seconds, and later polls apply it again.
     await database.query({
       text: `with fresh as (
                update eventing.job_results set is_new_cancellation = ended_at > now() - interval '5 seconds' where ctid = any (array(
@@ -169,13 +169,14 @@ export class Tracker {
     try {
       await work.run(attempt);
     } catch (error) {
-      // A batch is split, and its cancelled jobs are then skipped.
+      // The error of a single cancelled job is ignored. A batch fails and is split, and its cancelled jobs are then skipped.
       if (events.length === 1 && (await this.findCancelled(attempt).catch(() => [])).length > 0) return undefined;
       throw error;
     } finally {
       this.running.delete(attempt);
       if (this.running.size === 0) this.idle.notify();
     }
+    // With a transaction, `buildLastStep` has already recorded the result.
     if (this.options.hasTransaction) return undefined;
     const result = this.resultOf(attempt);
     const isSkipped = attempt.begunAt === undefined;

@@ -23,13 +23,13 @@ export const readJob = async (
 ): Promise<JobStatus | undefined> => {
   const read = readerOf(client);
   const endsAt = performance.now() + waitMs;
-  let isChecked = false;
+  let isConsumerChecked = false;
   for (let polls = 0; ; polls += 1) {
     const isLast = performance.now() >= endsAt;
     try {
       const stored = await read({ ...job, needsQueue: isLast });
-      if (!isChecked && !stored.isConsumerKnown) await onUnknown?.();
-      isChecked = true;
+      if (!isConsumerChecked && !stored.isConsumerKnown) await onUnknown?.();
+      isConsumerChecked = true;
       const status = statusOf(job, stored);
       if (isLast || hasEnded(status)) return status;
     } catch (error) {

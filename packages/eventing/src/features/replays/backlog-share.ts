@@ -13,8 +13,8 @@ export class BacklogShare {
   private taken = 0;
   private lastWaiting = 0;
   private sinceMs = performance.now();
-  /** A time of the database. */
-  private handledUntil: string | null = null;
+  /** Inbox records after this time, by the database's clock, count as taken. Null until the first count after a page. */
+  private countsFrom: string | null = null;
 
   constructor(
     private readonly database: Queryable,
@@ -38,7 +38,7 @@ export class BacklogShare {
     this.taken = 0;
     this.lastWaiting = 0;
     this.sinceMs = performance.now();
-    this.handledUntil = null;
+    this.countsFrom = null;
   }
 
   /**
@@ -49,9 +49,9 @@ export class BacklogShare {
     const [row] = await this.database.query<{ count: number | string; now: string }>({
       text: `select count(*)::integer as count, ${textOfTime('now()')} as now from (
                select from eventing.inbox where service = $1::text and handled_at > (select $2::text::timestamptz) limit ${maxCounted}) handled`,
-      values: [this.consumer, this.handledUntil ?? 'infinity'],
+      values: [this.consumer, this.countsFrom ?? 'infinity'],
     });
-    this.handledUntil ??= row?.now ?? null;
+    this.countsFrom ??= row?.now ?? null;
     return Number(row?.count ?? 0);
   }
 }

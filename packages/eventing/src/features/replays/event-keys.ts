@@ -23,7 +23,10 @@ const keyColumns = `position::text as position, metadata ->> 'source' as source,
 
 const pageSize = 5_000;
 
-/** Finds a checkpoint before every row that was appended at or after `time`. `+ 0` keeps PostgreSQL on the index of the time. */
+/**
+ * Finds a checkpoint before every row that was appended at or after `time`. `+ 0` makes PostgreSQL use the index on `appended_at`, instead of walking
+ * the primary key to find the minimum.
+ */
 export const findCheckpointBefore = async (database: Queryable, time: Date): Promise<Checkpoint> => {
   const mark = await readMark(database);
   const [row] = await database.query<{ newest: string }>({
@@ -44,7 +47,10 @@ interface KeyQuery {
   readonly lastPosition?: string | undefined;
 }
 
-/** The mark of the events that the bus has confirmed, or undefined if the log has no rows beyond `known`. An idle relay renews its mark too. */
+/**
+ * The mark of the events that the bus has confirmed, or undefined if it certainly adds no rows to `known`. Comparing snapshots would not tell,
+ * because an idle relay renews its mark too.
+ */
 export const readNewPublishedMark = async (
   database: Queryable,
   service: string,
@@ -52,6 +58,7 @@ export const readNewPublishedMark = async (
 ): Promise<LogMark | undefined> => {
   const mark = (await readStoredRelay(database, service)).checkpoint.last;
   if (mark.newest !== known.newest) return mark;
+  // The highest position is unchanged, but a row with a lower position may have committed since.
   const beforeLateRows = await beforeNew(database, {
     service,
     mark: known,
@@ -61,13 +68,20 @@ export const readNewPublishedMark = async (
   return beforeLateRows === known.newest ? undefined : mark;
 };
 
-/** Follows the relay through the log, and never passes it. More events follow if `reached` has `next`. */
+/**
+ * Reads one page of published events. Pass `reached` as `after` to continue. If `reached` has `next`, the read is incomplete.
+ *
+ * A read covers a window between two marks, each of which stands for the rows that were committed at one moment (see log-mark.ts): the rows
+ * that are in the mark `next` but not in the mark `last`. `next` is `upTo`, or else as far as the relay has published. The window is read in
+ * the order of positions, and ends at `next.newest`. One page covers the positions after `position`, up to and including `pageEnd`.
+ */
 export const readPublishedKeys = async (
   database: Queryable,
   query: KeyQuery,
 ): Promise<{ readonly events: readonly EventKey[]; readonly reached: Checkpoint }> => {
   const { service, patterns, after, upTo, lastPosition } = query;
-  const isUnderWay = after.next !== undefined && isSameMark(after.next, upTo ?? after.next);
+  // An incomplete read continues, unless the caller now asks for a window with another end.
+  const isUnderWay = after.next !== undefined && (!upTo || isSameMark(after.next, upTo));
   const start = isUnderWay ? after : await beginRead(database, query);
   const { last, next, position } = start;
   if (!next) return { events: [], reached: start };
@@ -80,22 +94,22 @@ export const readPublishedKeys = async (
            )::text as edge`,
     values: [position, next.newest, lastPosition ?? next.newest],
   });
-  const edge = page?.edge ?? next.newest;
+  const pageEnd = page?.edge ?? next.newest;
   const statement = statementOf(
     (parameter) => `
       select ${keyColumns} from eventing.event_log
-      where position > ${parameter(position)}::text::bigint and position <= ${parameter(edge)}::text::bigint
+      where position > ${parameter(position)}::text::bigint and position <= ${parameter(pageEnd)}::text::bigint
         and coalesce(service = ${parameter(service)}::text and not internal and '.' || type ~ ${parameter(expressionOf(patterns))}::text
           and ${isIn(next, parameter)} and not ${isIn(last, parameter)}, false)
       order by event_log.position`,
   );
   const events = await database.query<EventKey>(statement);
-  return { events, reached: edge === next.newest ? checkpointAt(next) : { last, next, position: edge } };
+  return { events, reached: pageEnd === next.newest ? checkpointAt(next) : { last, next, position: pageEnd } };
 };
 
 const isSameMark = (one: LogMark, other: LogMark): boolean => one.snapshot === other.snapshot && one.newest === other.newest;
 
-/** The result has no `next` if there is nothing to read. */
+/** Opens a new window, with `position` before its first row. The result has no `next` if there is nothing to read. */
 const beginRead = async (database: Queryable, { service, after: { last }, upTo }: KeyQuery): Promise<Checkpoint> => {
   const next = upTo ?? (await readStoredRelay(database, service)).checkpoint.last;
   if (isSameMark(next, last)) return checkpointAt(last);
@@ -121,7 +135,7 @@ const isEvent = (id: string, time: string): string =>
 /** Event ids have no index, so searches keep to the events within this time of the one that they look for. */
 const nearMs = 60_000;
 
-/** Looks for an event that comes soon after a position. It reads the rows between the two. */
+/** Scans the log from a position until it finds the event, or gives up at a row that is more than `nearMs` newer than the event. */
 export const findEventAhead = async (
   database: Queryable,
   service: string,
@@ -173,6 +187,8 @@ interface ReplayTarget {
  */
 export const storeReplaysOf = async (database: Queryable, events: readonly EventKey[], target: ReplayTarget): Promise<void> => {
   const { service, to, inboxMs, actor } = target;
+  // For each chosen event, `run` counts the gaps so far. Two neighbours in `chosen` have a gap if another event of those types lies between
+  // them. So events with the same `run` have no gap, and form one replay.
   await database.query({
     text: `with chosen as (
              select position, type, time, lag(position, 1, position) over (order by position) as previous

@@ -58,7 +58,7 @@ export interface Route {
   readonly waiting: number;
   /** Whether the consumer uses this database, so that its inbox shows its progress. */
   readonly isLocal: boolean;
-  /** Undefined when they are not known here. */
+  /** The patterns that the consumer subscribes to. Undefined when they are not known here. */
   readonly patterns: readonly string[] | undefined;
   /** Each promise resolves when its message is stored, or in process when it is handled. `again`: they may have been sent before. */
   send(messages: readonly Addressed[], again: boolean): readonly Promise<void>[];
@@ -90,6 +90,7 @@ export const findRoute = async (
 ): Promise<RouteSearch> => {
   const recipient = (await listRecipients(database, consumer)).find((one) => one.namespace === namespace);
   const hasOnlyTables = bus === tables;
+  // The consumer's queue is in the database if the service or the consumer has no broker. Otherwise it is on the bus.
   if (tables && recipient?.queue && (hasOnlyTables || !recipient.queue.hasBroker)) {
     const send = sendToTables(tables, consumer, recipient.queue.ordered);
     return {

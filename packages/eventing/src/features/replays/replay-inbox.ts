@@ -14,7 +14,10 @@ export interface InboxMemory {
   readonly retentionMs?: number;
 }
 
-/** `retentionMs` counts for a consumer that has another database, or that may still run on an earlier release. */
+/**
+ * The result includes `retentionMs` unless the notes are `complete`. They are not if the consumer has another database, or may still run on an
+ * earlier release.
+ */
 export const readInboxMemory = async (database: Queryable, consumer: string, retentionMs: number): Promise<InboxMemory> => {
   const [row] = await database.query<{ until: string | null; complete: boolean }>({
     text: `select round(extract(epoch from greatest(noted.until, earlier.until)) * 1000)::text as until,

@@ -30,10 +30,11 @@ const selectSurvey = `
   where coalesce(position <= $2::text::bigint and service = $3::text and not internal
     and time >= (select $4::text::timestamptz) and '.' || type ~ $5::text, false)`;
 
-/** Counts the events that are committed now, and finds their first and last position. */
+/** Counts the selected events that are committed now. In the result, `position` is just before the first of them, and `last` is at the last. */
 export const surveyLog = async (database: Queryable, selection: Selection): Promise<Survey> => {
   const { newest } = await readMark(database);
   const plan: Survey = { ...selection, total: 0, oldest: null, deletedUntil: null, position: '0', last: '0' };
+  // The first scan runs even if the log is empty, because it also reads `deletedUntil`.
   for (let after: string | null = '0'; after !== null && (after === '0' || BigInt(after) < BigInt(newest));) {
     const values: readonly string[] = [after, newest, selection.service, selection.since, expressionOf(selection.types)];
     const [row] = await database.query<SurveyRow>({ text: selectSurvey, values });

@@ -18,7 +18,7 @@ export interface ReplayPlan {
   readonly oldest: string | null;
   /** Retention has deleted events of the service from `since` up to this time. */
   readonly deletedUntil: string | null;
-  /** Decimal. */
+  /** The events after `position`, up to and including `last`, are still to be sent. Both are positions in the log, in decimal. */
   readonly position: string;
   readonly last: string;
   /** If it is unknown which inbox records the consumer has deleted, events older than this are not sent. Null with `force`. */
@@ -148,7 +148,7 @@ export const changeReplay = async (
     ];
     if (end) changes.push('claim = null');
     if (end && end !== 'released') changes.push(`outcome = '${end}', finished_at = now()`);
-    // Retention continues during a replay.
+    // If fewer events were sent than planned, retention may have deleted some during the replay, so `deleted_until` is read again.
     if (end === 'done')
       changes.push(
         `deleted_until = case when ${count} < total then ${deletedUntilOf('replays.service', 'since')} else deleted_until end`,

@@ -68,10 +68,11 @@ export const planReplay = async (database: Queryable, publisher: Publisher, opti
   const inboxMs = recipient?.inboxMs ?? publisher.inboxMs ?? defaults.inboxMs;
   const memory = force ? undefined : await readInboxMemory(publisher.consumers ?? database, to, inboxMs);
   if (memory) checkRemembered(to, memory, since.getTime());
-  // The instance that sends the events may be unable to reach the consumer's database. It then falls back on this age.
-  const oldestMs = Math.max(inboxMs, Date.now() - since.getTime() + clockDifferenceMs);
+  // The instance that sends the events may be unable to read the consumer's inbox. It then refuses events older than this age, so the age must cover
+  // the period that was just checked.
+  const maxAgeMs = Math.max(inboxMs, Date.now() - since.getTime() + clockDifferenceMs);
   const survey = await surveyLog(database, { service, types, since: since.toISOString() });
-  return { to, inboxMs: memory ? (memory.retentionMs ?? oldestMs) : null, ...survey };
+  return { to, inboxMs: memory ? (memory.retentionMs ?? maxAgeMs) : null, ...survey };
 };
 
 const checked = (options: ReplayOptions, now: number): Required<ReplayOptions> => {
@@ -160,8 +161,9 @@ export const replayEvents = async (
   const stored = await storeReplay(database, plan, service);
   instance?.onStored();
   const { to, status, sent, total, oldest, deletedUntil, error } = await followReplay(database, stored, (replay, cause) => {
-    // A running instance keeps waiting through a database outage.
-    if (instance ? instance.hasStopped() : cause !== undefined)
+    // A started instance waits until it stops, even through a database outage. Any other caller gives up when a read fails.
+    const givesUp = instance ? instance.hasStopped() : cause !== undefined;
+    if (givesUp)
       throw new Error(
         `This instance no longer waits for the replay to ${replay.to}, which has sent ${replay.sent} of ${replay.total} events. ` +
           `The replay continues when an instance of ${service} runs`,

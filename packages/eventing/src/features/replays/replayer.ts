@@ -31,6 +31,10 @@ interface ReplayerOptions extends Sender {
   readonly onError: (error: unknown) => void;
 }
 
+/**
+ * `work` is how much work may wait in the consumer's queue, and `perEvent` the least time per event sent. An obstacle is `shown` to operators, and
+ * then `reported` to `onError`, after these times.
+ */
 const milliseconds = { claim: 12_000, retry: 2_000, work: 2_000, shown: 3_000, reported: 30_000, perEvent: 0.4 };
 const pollMs = { first: 10, longest: 250 };
 /** Limits on how many events may wait in the consumer's queue. Within them, the window is what the consumer handles in 2 seconds. */
@@ -155,9 +159,9 @@ class RunningReplay {
     await this.findRoute();
     await this.waitFor(() => this.checkRelay());
     while (BigInt(this.read.position) < BigInt(last)) {
-      const { route, window, share = window - route.waiting } = await this.waitFor(() => this.checkQueue());
+      const { route, window, share: room = window - route.waiting } = await this.waitFor(() => this.checkQueue());
       const at = performance.now();
-      const page = await readReplayPage(database, this.replay, this.read.position, Math.min(share, windows.largest));
+      const page = await readReplayPage(database, this.replay, this.read.position, Math.min(room, windows.largest));
       await this.checkInbox(page);
       await this.save();
       this.throwIfStopped();
@@ -188,6 +192,7 @@ class RunningReplay {
   /** The promise resolves when all confirms have settled. No callback keeps the data of an event. */
   private send(route: Route, { entries, reached }: ReplayPage): Promise<unknown> {
     const messages = entries.map(({ event }) => this.address(event, route));
+    // An instance that crashed may already have sent this many events beyond the stored position.
     const again = this.replay.isResumed && this.read.sent - this.replay.sent < maxUnconfirmed.events;
     const confirms = route.send(messages, again).map((sending, index) => {
       const bytes = messages[index]?.message.body.length ?? 0;
@@ -195,6 +200,7 @@ class RunningReplay {
       return this.track(sending, bytes);
     });
     this.read = { ...this.read, position: reached };
+    // An empty page has nothing to wait for, so its position is added and confirmed at once.
     if (entries.length === 0) this.prefix.add(this.read)();
     return Promise.all(confirms);
   }
@@ -251,7 +257,8 @@ class RunningReplay {
       return new Obstacle(span, `${to} has not handled an earlier event yet`);
     const route = await this.findRoute();
     const window = this.windowAt(route.waiting);
-    if (route.waiting <= Math.min(window, this.previous?.window ?? window) / 2) return { route, window };
+    const isHalfEmpty = route.waiting <= Math.min(window, this.previous?.window ?? window) / 2;
+    if (isHalfEmpty) return { route, window };
     const share = await this.share.observe(route);
     if (share > 0) return { route, window, share };
     return new Obstacle(route.waiting, `Events are waiting in the queue of ${to}. Check that it runs and is not paused`);
@@ -261,6 +268,7 @@ class RunningReplay {
   private windowAt(waiting: number): number {
     const { previous } = this;
     if (!previous) return this.replay.error === null ? windows.first : windows.smallest;
+    // What the consumer handles in `milliseconds.work` at its rate since the last page. Adding 1 ms avoids a division by zero.
     const handled = Math.ceil(((previous.waiting - waiting) * milliseconds.work) / (1 + performance.now() - previous.at));
     return Math.max(windows.smallest, Math.min(handled, 2 * previous.window, windows.largest));
   }
