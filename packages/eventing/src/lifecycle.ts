@@ -132,6 +132,7 @@ export class Lifecycle<Tx> {
     host?.onConsumers(consumers.map(({ handlers }) => handlers));
     const listen = listenOf(options);
     await this.eventing.prepare();
+    // The first consumer is the default one, which cannot be ordered.
     for (const { name, handlers } of consumers.slice(1))
       if (!handlers.options.ordered && handlers.patterns.length > 0)
         await checkNoneHeld(withDeadlines(options.database), name, Boolean(options.broker));

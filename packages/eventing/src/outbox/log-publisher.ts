@@ -53,8 +53,9 @@ export class LogPublisher {
   private readonly awaitsHandlers: boolean;
   /** With `broker: 'postgres'`, an event is published once it is copied to the tables. */
   private readonly hasOnlyTables: boolean;
+  /** The rows of all services that were read since the checkpoint was last moved past a page. */
   private unstoredRows = 0;
-  private heldBytes = 0;
+  private unconfirmedBytes = 0;
   private isFull = false;
   private renewedAt = performance.now();
   private movedAt = -Infinity;
@@ -103,6 +104,7 @@ export class LogPublisher {
       if (page.entries.length > 0 && !(await mayPublish())) return;
       await this.refusals.store();
       if (room > 0) {
+        // `held` has the positions of the entries that must wait behind a refused event of their subject.
         const held = await this.refusals.holdLater(page.entries);
         const copied = this.failures.length === 0 ? await this.copy(page, held) : undefined;
         if (this.failures.length > 0) return; // a failed event must be published before later ones of its subject
@@ -110,6 +112,7 @@ export class LogPublisher {
         this.publish(page, held, copied);
         if (this.prefix.span === 0) onProgress();
         if (isLastRead && !this.read.next) return;
+        // A long read (see `readLog`) needs no pause between its pages, nor after them, because newer events may be waiting by then.
         if (wasInLongRead || this.read.next) continue;
       }
       if (this.awaitsHandlers) onProgress();
@@ -128,7 +131,7 @@ export class LogPublisher {
    * overtake them.
    */
   private room(): number {
-    if (this.heldBytes >= maxBytes || this.prefix.span >= maxSpan) return 0;
+    if (this.unconfirmedBytes >= maxBytes || this.prefix.span >= maxSpan) return 0;
     return Math.max(0, Math.min(batchSize, this.options.bus.window - this.subjects.size));
   }
 
@@ -139,7 +142,8 @@ export class LogPublisher {
     const now = performance.now();
     const { head } = this.prefix;
     const moved = head === this.written ? undefined : head;
-    const isDue = moved !== undefined || now - this.renewedAt > milliseconds.renewal;
+    const isRenewalDue = moved !== undefined || now - this.renewedAt > milliseconds.renewal;
+    // While handlers are at work, the renewal also records how far they were handed events. That is stored as part of a checkpoint.
     const handed = this.awaitsHandlers && this.prefix.span > 0 ? this.read : undefined;
     const stored = handed ? head : moved;
     const also = {
@@ -154,16 +158,16 @@ export class LogPublisher {
       skipsInternal: true,
       beside: this.options.tables?.revision,
       shouldContinue: () => timeLeft() > 0,
-      ...(isDue ? { also } : {}),
+      ...(isRenewalDue ? { also } : {}),
     };
     const page = await readLog(database, query).finally(() => clearInterval(renewal));
     const before = this.read.last;
     // A snapshot goes back only when the server has recovered from a crash.
     const hasGoneBack =
       this.read !== lease.start && before.origin === page.mark.origin && isLater(before.snapshot, page.mark.snapshot);
-    if (page.origin !== lease.origin || hasGoneBack || (isDue && page.changed === 0)) throw new LeaseLost();
+    if (page.origin !== lease.origin || hasGoneBack || (isRenewalDue && page.changed === 0)) throw new LeaseLost();
     if (moved) onProgress();
-    if (isDue) {
+    if (isRenewalDue) {
       this.written = head;
       this.renewedAt = now;
     }
@@ -214,7 +218,8 @@ export class LogPublisher {
     this.unstoredRows += seen;
     const isFarAhead = this.read.next !== undefined || this.unstoredRows >= maxUnstoredRows;
     if (found > 0 || isFarAhead || performance.now() - this.movedAt > milliseconds.idleCheckpoint) {
-      this.prefix.add(reached)();
+      const confirm = this.prefix.add(reached);
+      confirm();
       this.movedAt = performance.now();
       this.unstoredRows = 0;
     }
@@ -235,7 +240,7 @@ export class LogPublisher {
     if (this.hasOnlyTables) return confirm();
     const publishing = bus.publish(event, BigInt(position) <= this.inherited, outcome).then(confirm, hold);
     this.subjects.set(subject, (this.subjects.get(subject) ?? 0) + 1);
-    this.heldBytes += bytes;
+    this.unconfirmedBytes += bytes;
     this.track(publishing, () => this.release(subject, bytes));
   }
 
@@ -245,10 +250,12 @@ export class LogPublisher {
     const left = (subjects.get(subject) ?? 0) - 1;
     if (left > 0) subjects.set(subject, left);
     else subjects.delete(subject);
-    const isHalfEmpty = this.heldBytes > maxBytes / 2 && this.heldBytes - bytes <= maxBytes / 2;
-    this.heldBytes -= bytes;
-    if (isHalfEmpty || (left === 0 && (subjects.size === batchSize || (subjects.size === 0 && this.isFull))))
-      this.options.signal.notify();
+    const isHalfEmpty = this.unconfirmedBytes > maxBytes / 2 && this.unconfirmedBytes - bytes <= maxBytes / 2;
+    this.unconfirmedBytes -= bytes;
+    // Each of these holds only at the moment when a threshold is crossed, so the reader is not woken for every confirm.
+    const isDownToOneBatch = left === 0 && subjects.size === batchSize;
+    const isEmptyAfterFull = left === 0 && subjects.size === 0 && this.isFull;
+    if (isHalfEmpty || isDownToOneBatch || isEmptyAfterFull) this.options.signal.notify();
   }
 
   private track(publishing: Promise<void>, onSettled?: () => void): void {

@@ -95,6 +95,7 @@ export const beforeNew = async (
   const endId = mark.origin === next.origin ? parseSnapshot(next.snapshot).xmax : undefined;
   let before = BigInt(mark.newest);
   let after = { id: `${xmax}`, position: '0' };
+  // Each step scans a batch of rows in the order of transaction ids. Only the first step also looks at the transactions that were open.
   for (let open = running; before > 0n; open = []) {
     if (!shouldContinue()) return undefined;
     // For an open transaction, its first row for any service is good enough. `between` is used because with `=` PostgreSQL may scan by position.
@@ -117,7 +118,7 @@ export const beforeNew = async (
     if (row?.origin !== next.origin) return undefined;
     if (row?.first && BigInt(row.first) <= before) before = BigInt(row.first) - 1n;
     if (!row?.id || (endId !== undefined && BigInt(row.id) >= endId)) break;
-    // The other rows of this transaction have still higher positions.
+    // If the batch ended above `before`, skip the rest of its last transaction, whose other rows have still higher positions.
     after =
       BigInt(row.position) > before ? { id: `${BigInt(row.id) + 1n}`, position: '0' } : { id: row.id, position: row.position };
   }

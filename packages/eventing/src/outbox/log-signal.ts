@@ -2,10 +2,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { pauseBefore, Signal } from '../core/background.js';
 import type { Written } from './log.js';
 
-const idle = { first: 50, longest: 500 };
-const expecting = { first: 1, longest: idle.first };
-// While a commit is expected, the pause doubles with every second read: 1, 1, 2, 2, 4, 5, 8 ms, and so on.
-const reads = { perDoubling: 2, afterAnother: 4, expecting: 12 };
+const idlePauseMs = { first: 50, longest: 500 };
+const commitPauseMs = { first: 1, longest: idlePauseMs.first };
+/** While a commit is expected, the pause doubles with every second read: 1, 1, 2, 2, 4, 5, 8 ms, and so on. */
+const readsPerDoubling = 2;
+const maxReadsForCommit = 12;
+const maxEmptyReadsAfterRestart = 4;
 const longestGapMs = 50;
 
 /**
@@ -21,8 +23,7 @@ export class LogSignal extends Signal {
   notifyOf({ events, isOpen = false }: Written): void {
     if (events.length === 0) return;
     if (isOpen) {
-      // Many long transactions must not keep the pause at 1 ms.
-      this.emptyReads = this.expected === 0 ? 0 : Math.min(this.emptyReads, reads.afterAnother);
+      this.restartBackoff();
       this.expected += events.length;
     }
     this.notify();
@@ -35,16 +36,23 @@ export class LogSignal extends Signal {
   async waitForMore(found: number): Promise<void> {
     if (found > 0) {
       this.expected = Math.max(0, this.expected - found);
-      this.emptyReads = this.expected === 0 ? 0 : Math.min(this.emptyReads, reads.afterAnother);
+      this.restartBackoff();
       await sleep(Math.min(2 * found - 1, longestGapMs));
     }
     // The expected events have not come, so their transaction has rolled back or is slow.
-    if (this.expected > 0 && this.emptyReads >= reads.expecting) {
+    if (this.expected > 0 && this.emptyReads >= maxReadsForCommit) {
       this.expected = 0;
       this.emptyReads = 0;
     }
     const attempt = this.emptyReads;
     this.emptyReads += 1;
-    await this.wait(this.expected > 0 ? pauseBefore(attempt / reads.perDoubling, 1, expecting) : pauseBefore(attempt, 1, idle));
+    await this.wait(
+      this.expected > 0 ? pauseBefore(attempt / readsPerDoubling, 1, commitPauseMs) : pauseBefore(attempt, 1, idlePauseMs),
+    );
+  }
+
+  /** While earlier events are still expected, the pause only drops back to 4 ms, so that many long transactions cannot keep it at 1 ms. */
+  private restartBackoff(): void {
+    this.emptyReads = this.expected === 0 ? 0 : Math.min(this.emptyReads, maxEmptyReadsAfterRestart);
   }
 }

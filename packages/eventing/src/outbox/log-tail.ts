@@ -80,6 +80,7 @@ export class LogTail<Change> {
     const { log, changesOf } = this.options;
     const { database, service } = log;
     const isOver = (): boolean => signal.aborted;
+    // A new server takes two reads. The first only corrects the checkpoint and sets `knownOrigin`. The second tells the listeners.
     let knownOrigin = this.origin;
     while (!isOver()) {
       const { entries, reached, found, origin } = await readLog(database, { service, after: this.checkpoint, limit: batchSize });

@@ -121,13 +121,16 @@ export const readLog = async (database: Queryable, query: LogQuery): Promise<Log
     beside,
   };
   if (limit === 0) return { ...page, reached: after };
+  // Too many rows are new to sort them, so a long read begins just before the first of them.
   if (page.seen >= maxSorted)
     return {
       ...page,
       found: 0,
       reached: resumeAt(await beforeNew(database, { service, mark: after.last, next: mark, shouldContinue })),
     };
+  // The page is full, so the next one begins after its last entry.
   if (entries.length < Number(wanted)) return { ...page, reached: resumeAt(entries.at(-1)?.position) };
+  // The read is complete, unless the scan of a long read has stopped before the end of the mark.
   return { ...page, reached: edge !== null && BigInt(edge) < BigInt(mark.newest) ? resumeAt(edge) : checkpointAt(mark) };
 };
 

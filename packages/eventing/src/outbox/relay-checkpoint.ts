@@ -18,7 +18,7 @@ const writerOf = (row: string): string => {
  * After a restore on another cluster, the snapshot can be ahead of the transaction that stored it. It then says nothing about the
  * rows that were appended on this cluster, so `newest` must lie before the first of them. Such a row has a transaction id between
  * the one that created the primary key and the one that wrote the row. If a restored row happens to look the same, it is only
- * published again.
+ * published again. `position + 0` keeps PostgreSQL from finding the minimum by scanning the primary key.
  */
 const newestWithoutMarks = `(
   select coalesce(max(position), 0)::text from eventing.event_log
@@ -87,11 +87,11 @@ interface RelayRow extends CheckpointRow {
   readonly migrated: number | string;
 }
 
-/** The row's `marks` are empty if the SQL in `marks` yields none. */
-const readRow = async (database: Queryable, service: string, name: string, marks: string): Promise<RelayRow | undefined> => {
+/** `marksSql` is `storedMarks` or `derivedMarks`. If it yields null, the row's `marks` are an empty string. */
+const readRow = async (database: Queryable, service: string, name: string, marksSql: string): Promise<RelayRow | undefined> => {
   const [row] = await database.query<RelayRow>({
     name,
-    text: `select coalesce(${marks}::text, '') as marks, position::text as position, leader,
+    text: `select coalesce(${marksSql}::text, '') as marks, position::text as position, leader,
              coalesce(leader_until > now(), false)::integer as leading, (${marksColumn} is not null)::integer as migrated
            from eventing.relays where service = $1::text`,
     values: [service],

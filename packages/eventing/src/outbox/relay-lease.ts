@@ -74,6 +74,7 @@ export class Lease {
       });
       return Lease.tryToTake(log, leader, crashed, true);
     }
+    // Only the row of `won` has an origin. The other row names the current leader.
     if (row.origin !== null) return new Lease(log, leader, row.origin, toCheckpoint(row));
     // After a crash of the leader on this machine, do not wait until its lease runs out.
     return row.leader && row.leader !== crashed && hasEnded(row.leader) ? Lease.tryToTake(log, leader, row.leader) : undefined;

@@ -19,6 +19,7 @@ interface Refusal {
 }
 
 interface HeldRow {
+  /** The subject. */
   readonly held: string;
   readonly position: string;
   readonly attempts: number | string;
@@ -94,6 +95,7 @@ export class Refusals {
   async retryDue(track: (retrying: Promise<void>) => void): Promise<void> {
     if (!this.mayHold || performance.now() < this.nextRetryAt) return;
     const rows = await this.readDue();
+    // No further retry begins until `storeRetries` has stored the results of these.
     this.nextRetryAt = rows.length > 0 ? Infinity : performance.now() + pauses.first;
     if (rows.length === 0) return;
     const retries = [...groupBy(rows, ({ held }) => held)].map(([subject, events]) => this.retry(subject, events));
@@ -125,6 +127,7 @@ export class Refusals {
       values: [`{${positions.join()}}`],
     });
     const events = new Map(page.map((row) => [row.position, row]));
+    // A page is limited in bytes. The rows from the first event that did not fit are left for the next retry.
     const end = due.findIndex(({ position, stored }) => Number(stored) === 1 && !events.has(position));
     return due.slice(0, end === -1 ? due.length : end).map((row) => ({ ...row, event: events.get(row.position) }));
   }

@@ -129,7 +129,7 @@ export class Relay {
     }
   }
 
-  /** Publishes while one lease lasts. Resolves with false when another process leads. */
+  /** Publishes while one lease lasts, and then resolves with true. Resolves with false if it got no lease or may not publish. */
   private async lead(): Promise<boolean> {
     const { log, bus, tables, mayPublish = always } = this.options;
     const lease = (await mayPublish()) && (await Lease.take(log, this.id));

@@ -50,7 +50,7 @@ export interface RetentionOptions {
 
 const milliseconds = { betweenBatches: 100, betweenRounds: 60_000, startOver: 3_600_000 };
 const batchSize = 1_000;
-/** The most rows that one statement looks at, unless more have the same time. */
+/** The most rows that one statement looks at, apart from further rows with the same time as the last. */
 const maxScanned = 10_000;
 
 /** How far the rows of an expiry have been scanned. Rows that are kept, such as those of other services, are only scanned again once per hour. */
@@ -150,6 +150,7 @@ const deleteBatch = ({ table, column, condition = 'true', indexed = 'true', reco
 export const publishedEvents = (service: string, ms: number): Expiry => {
   const name = literalOf(service);
   const isOwn = `service = ${name}`;
+  // The mark is not known here, so it is given as the names of its fields, and the SQL reads each field from the stored checkpoint.
   const isPassed = isIn(
     { snapshot: 'snapshot', newest: 'newest', origin: 'origin' },
     (field) => `(select ${storedMarks} #>> '{last,${field}}' from eventing.relays where ${isOwn})`,

@@ -39,7 +39,7 @@ export const reserveNextEvent = <Tx>({ attempt, commits, tx, isContended }: Comm
   return attempt.reserveNext?.(isFirstDelivery);
 };
 
-/** Other messages have steps before their transaction, or begin it with another statement. */
+/** Only an event's first delivery can be chained. Other messages have steps before their transaction, or begin it with another statement. */
 const isFirstDelivery: MessageTest = (message, event) =>
   !message.redelivered && message.failedDeliveries === 0 && !message.postponed && event.source !== timerSource;
 

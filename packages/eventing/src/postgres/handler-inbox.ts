@@ -35,6 +35,7 @@ export class HandlerInbox<Tx> {
         .query<Added>(insertRecords(this.options, recordsOf(attempt, event, suffixes), attempt))
         .catch(explainLock);
       if (!added[0]) return undefined;
+      // Some records existed already. That means a duplicate, unless `erase` has added them.
       if (added.length < suffixes.length && !(await this.wasErased(steps, event))) return undefined;
       const result = await steps.call(work);
       const step = this.options.buildLastStep?.(attempt, [event], added[0].role);

@@ -50,6 +50,9 @@ export const firstWithKeys = (events: readonly CloudEvent[], keys: readonly Key[
   return events.filter((event) => left.delete(textOf(storedKeyOf(event))));
 };
 
+/** PostgreSQL's own limit is this much longer than `timeoutMs`, so that the library usually ends the transaction first. */
+const serverGraceMs = 5_000;
+
 /** The statement that adds the records which do not exist yet. With `attempt`, it also limits the time of the transaction. */
 export const insertRecords = <Tx>(
   { consumer, instanceId }: InboxOptions<Tx>,
@@ -58,7 +61,7 @@ export const insertRecords = <Tx>(
   skipsCancelled = false,
 ): Statement => {
   const timeoutMs = attempt?.options.timeoutMs;
-  const limitMs = timeoutMs === undefined ? null : `${timeoutMs + 5_000}`;
+  const limitMs = timeoutMs === undefined ? null : `${timeoutMs + serverGraceMs}`;
   const [first, second] = records;
   if (first && !second) {
     const { source, id, time, tries } = first;

@@ -40,8 +40,8 @@ export class Listening implements Queryable {
    * Whether this connection has a server session to itself. Behind a pooler in transaction mode it has none, and LISTEN would
    * send notifications to other clients.
    *
-   * A direct connection is known by its process id. Any proxy invents that id, so behind a proxy this opens a second connection
-   * briefly, and tests whether the two ever share a session.
+   * On a direct connection, the process id from the handshake equals `pg_backend_pid()`. A proxy invents the id in the handshake, so
+   * behind a proxy this opens a second connection briefly, and tests whether the two ever share a session.
    */
   async hasOwnSession(): Promise<boolean> {
     const own = await backendOf(this);

@@ -29,14 +29,15 @@ const isSilent = `seen_at < now() - $2::text::float8 * interval '1 millisecond'`
 const lostTransactions = `select pid from (${transactions}) held where ${isSilent} and not is_busy`;
 
 /**
- * Ends the transactions of a service's instances that have been silent for `silentMs`, and forgets those that have none. Resolves with a problem if it
- * may not end them.
+ * Ends the transactions of a service's instances that have been silent for `silentMs`, and deletes the rows of silent instances without
+ * transactions. Resolves with a problem if this role may not end the transactions.
  */
 export const endLostTransactions = async (
   database: Queryable,
   service: string,
   silentMs = 60_000,
 ): Promise<readonly Problem[]> => {
+  // First count the latest statement in each instance's transactions as a heartbeat.
   await database.query({
     text: `update eventing.instances set seen_at = sign.at
            from (select id, max(query_start) as at from (${transactions}) held group by id) sign

@@ -34,6 +34,7 @@ const buildUpdate = (consumer: string, holder: string, limit: RateLimit, request
     const thisHolder = asText(holder);
     const perMs = asFloat(limit.perMs);
     const held = asInteger(request.held);
+    // A crash can lose the commits of the last moment, which only matters for a long window. So short windows skip the disk flush.
     return `
       with locked as materialized (select slots from eventing.rates where ${ofConsumer} for update),
       kept as (
@@ -64,6 +65,7 @@ export const tokensOf = (database: Queryable, consumer: string, holder: string, 
   const update = async (request: TokenRequest) => {
     const statement = buildUpdate(consumer, holder, limit, request);
     for (;;) {
+      // The update finds no row when the limit is first used. Then insert the row, and repeat the update.
       const [row] = await database.query<{ slots: string; now: number | string }>(statement);
       if (row) return row;
       await database.query({

@@ -74,6 +74,7 @@ export class Sampler {
              where excluded.failed + excluded.unrouted > 0`,
       values: [log.service, JSON.stringify(rows)],
     });
+    // Subtract instead of resetting, because more may have been counted while the statement ran.
     for (const row of rows) for (const kind of kinds) this.countsOf(row.consumer)[kind] -= row[kind];
   }
 }

@@ -70,7 +70,7 @@ export const hashOf = (content: Uint8Array | string): string => createHash('sha2
 /** A UUID of version 8 that is the same for the same text. https://www.rfc-editor.org/rfc/rfc9562#name-uuid-version-8 */
 export const uuidOf = (text: string): string => hashOf(text).replace(/^(.{8})(.{4}).(.{3}).(.{3})(.{12}).*/, '$1-$2-8$3-8$4-$5');
 
-/** Text as the key of an index, whose entries have at most 2,700 bytes. */
+/** Text as the key of an index, whose entries have at most 2,700 bytes. Long text is cut to 320 characters, which end with its hash. */
 export const indexKeyOf = (text: string): string => storable(text.length > 320 ? `${text.slice(0, 255)} ${hashOf(text)}` : text);
 
 /**

@@ -62,7 +62,7 @@ export class Transactions<Tx> {
    * One tag (an SQL comment, see `newTag`) for each transaction that may still begin. Tags are reused, because some clients
    * cache a plan for each text.
    */
-  private readonly free: string[];
+  private readonly freeTags: string[];
   private readonly open = new Set<WatchedTransaction<Tx>>();
   private readonly waiting: ((tag: string) => void)[] = [];
   /** Transactions that were abandoned or lost, and could not be ended at once. The server may still hold their locks. */
@@ -76,7 +76,7 @@ export class Transactions<Tx> {
     private readonly limit: number,
     private readonly onError: (error: unknown, attempt: Attempt) => void,
   ) {
-    this.free = Array.from({ length: limit }, newTag);
+    this.freeTags = Array.from({ length: limit }, newTag);
   }
 
   /**
@@ -84,7 +84,7 @@ export class Transactions<Tx> {
    * transaction may be chained to those before and after it, see chain.ts.
    */
   async run<Result>(attempt: Attempt, work: Work<Tx, Result>, first?: FirstStatements): Promise<Result> {
-    const tag = this.free.pop() ?? (await this.waitForTag(attempt));
+    const tag = this.freeTags.pop() ?? (await this.waitForTag(attempt));
     const transaction = new WatchedTransaction(this.client, this.database, tag, attempt, this.onError);
     this.open.add(transaction);
     try {
@@ -106,7 +106,7 @@ export class Transactions<Tx> {
       const next = transaction.isGivenUp || transaction.isTagRetired ? newTag() : tag;
       const waiting = this.waiting.shift();
       if (waiting) waiting(next);
-      else this.free.push(next);
+      else this.freeTags.push(next);
     }
   }
 
@@ -134,7 +134,7 @@ export class Transactions<Tx> {
         resolve(tag);
       };
       this.waiting.push(take);
-      // A handler without a transaction has started already when it asks for one.
+      // A handler with `transaction: false` is already running when it asks for a transaction, so its wait cannot be called off.
       if (attempt.begunAt !== undefined) return;
       attempt.stopWaiting = () => {
         attempt.stopWaiting = undefined;
@@ -184,29 +184,34 @@ export class Transactions<Tx> {
     const { phase, silence, failure, handlerMs, loss, hasLastStepFailed } = transaction;
     const wasBusy = (transaction.isGivenUp || loss !== undefined) && (await this.end(transaction, attempt));
     if (attempt.reason) return attempt.reason;
-    // A statement that the failed handler has left running holds up the rollback, although its connection works.
-    if (silence && !(failure && wasBusy)) {
+    // No answer means an outage, unless a statement that the failed handler has left running was holding up the rollback.
+    const wasHeldUpByHandler = failure && wasBusy;
+    if (silence && !wasHeldUpByHandler) {
       this.onError(silence, attempt);
       return silence;
     }
+    // A failure before any handler ran is an outage, unless a hook of the service has caused it.
     if (phase === 'before' && isConnectionError(error)) {
       transaction.isTagRetired = true;
       this.endLost(transaction.backend, attempt);
     }
     if (phase === 'before') return asOutage(error);
     if (!transaction.hasHandler && !isHookFailure(error)) return asOutage(error);
+    // From here on, a handler or a hook has run. It is to blame, unless the library's last step or the connection has failed.
     const cause = failure ? failure.error : error;
     // A client with a timeout for statements gives up on a connection that still works for the handler.
     const isSlowStatement = wasBusy && /timeout/i.test(messageOf(loss));
     const isLost = phase === 'commit' ? isLostAtCommit(cause) : loss !== undefined && !silence && !isSlowStatement;
     // A chained commit reports its loss through `onLost`, which knows the next transaction too.
     if (isLost && phase === 'commit' && !transaction.plan.next) this.endLost(transaction.backend, attempt);
-    // An adapter also closes a connection on which the server has only refused a statement.
-    if (hasLastStepFailed && !cannotCommit(cause) && (!isLost || isRefusedStatement(cause))) return new BookkeepingFailed(cause);
+    // A refused statement counts even if the connection is lost, because an adapter may have closed the connection after the refusal.
+    const isBookkeepingFailure = hasLastStepFailed && !cannotCommit(cause) && (!isLost || isRefusedStatement(cause));
+    if (isBookkeepingFailure) return new BookkeepingFailed(cause);
+    // A lost connection is the handler's own failure only if the handler ran into a transaction timeout.
     const own = isLost ? await this.explainTimeout(handlerMs, loss ?? cause) : cause;
     if (isLost && !own) return new ConnectionLost(handlerMs, sqlStateOf(cause) ? cause : (loss ?? cause));
     attempt.hasFailedByItself = true;
-    // Drizzle has only the SQL in its message.
+    // When COMMIT is refused, Drizzle's message has only the SQL, so add the server's reason.
     const hidesReason = phase === 'commit' && !isLost && isRefusedCommit(own) && !String(own).includes(messageOf(own));
     return hidesReason ? new Error(`COMMIT failed: ${messageOf(own)}`, { cause: own }) : own;
   }
@@ -369,7 +374,9 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
   private probing: Promise<unknown> | undefined;
   private loan: Loan<Tx> | undefined;
   private deadline: NodeJS.Timeout | undefined;
+  /** Rejects the promise of `run`. Undefined once the client has ended the transaction. */
   private reject: ((error: unknown) => void) | undefined;
+  /** Rejects the promise of `call`, so that the client rolls back without waiting for the handler. */
   private interrupt: ((error: unknown) => void) | undefined;
 
   constructor(
@@ -500,7 +507,7 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
 
   private transact<Result>(work: (tx: Tx) => Promise<Result>): Promise<Result> {
     if (this.commits) return this.commits.transaction(work, this.plan);
-    // An adapter for an earlier release may pass its arguments on to a client.
+    // Only an adapter with `lend` gets the option. One for an earlier release may pass unknown arguments on to its client.
     return this.client.transaction(work, this.client.lend && startsWithQueryIn);
   }
 
@@ -514,8 +521,9 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
     try {
       const result = await work(this);
       if (this.loan?.mayBeRestarted?.()) await this.expectNotRolledBack();
+      // The tag can be used again only if the id is known, because until then the cleanup searches by tag.
       if (this.xid !== '0') ownTags.set(key, ownTag ?? newTag());
-      // A handler that was abandoned may still be running a statement, which must be cancelled.
+      // An abandoned handler keeps its phase, because it may still be running a statement, and `end` cancels none in the phase `commit`.
       if (this.phase !== 'handler') this.phase = 'commit';
       const nextTag = ownTags.get(key);
       if (nextTag && this.phase === 'commit' && !this.isInDoubt) this.plan.next = this.planNext?.(nextTag);

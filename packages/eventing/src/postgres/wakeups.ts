@@ -47,8 +47,12 @@ interface Unsent extends Wakeup {
 /** Only the relay's leader listens on `log`, and only instances with handlers listen on `work`. */
 type Channel = 'log' | 'work';
 
-const milliseconds = { start: 1_000, stop: 500, heartbeat: 10_000, soon: 2_000, transaction: 30_000, look: 100 };
-const gap = { shortest: 5, longest: 50 };
+const milliseconds = { start: 1_000, stop: 500, heartbeat: 10_000 };
+/** Work that is due later than this gets no wake-up, because a poll finds it in time. */
+const maxDueInMs = 2_000;
+/** A wake-up that waits for a transaction checks at least this often whether the transaction has ended, and is dropped in the end. */
+const transactionWaitMs = { longestPause: 100, dropAfter: 30_000 };
+const pauseAfterFlushMs = { shortest: 5, longest: 50 };
 const maxUnsent = 1_000;
 const reportedFailure = 3;
 
@@ -88,7 +92,7 @@ export class Wakeups {
 
   /** `after` is the id of a transaction that may still be open. */
   send(wakeup: Wakeup, after?: string): void {
-    if (!this.connection || this.unsent.size >= maxUnsent || wakeup.due > Date.now() + milliseconds.soon) return;
+    if (!this.connection || this.unsent.size >= maxUnsent || wakeup.due > Date.now() + maxDueInMs) return;
     const key = `${wakeup.kind} ${wakeup.name} ${after}`;
     const due = Math.min(wakeup.due, this.unsent.get(key)?.due ?? Infinity);
     this.unsent.set(key, { ...wakeup, due, after, since: performance.now() });
@@ -136,6 +140,7 @@ export class Wakeups {
         const began = performance.now();
         await this.signal.wait(this.msUntilFlush());
         connection.checkOpen();
+        // After a long idle wait, an empty flush serves as the heartbeat that tests the connection.
         if (this.unsent.size > 0 || performance.now() - began > milliseconds.heartbeat / 2) await this.flush(connection);
       }
       if (this.unsent.size > 0) await this.flush(connection);
@@ -148,13 +153,13 @@ export class Wakeups {
   }
 
   /**
-   * How long to wait before the next `flush`. The longer a wake-up has waited for its transaction, the less often that is
-   * checked.
+   * How long to wait before the next `flush`. While wake-ups wait for their transactions, it is a quarter of the time that the youngest
+   * has waited, so that a short transaction is noticed at once and a long one costs few statements.
    */
   private msUntilFlush(): number {
     if (this.unsent.size === 0) return milliseconds.heartbeat;
     const youngest = Math.max(...[...this.unsent.values()].map(({ since }) => since));
-    return Math.min(milliseconds.look, 1 + (performance.now() - youngest) / 4);
+    return Math.min(transactionWaitMs.longestPause, 1 + (performance.now() - youngest) / 4);
   }
 
   /** One statement sends all that is ready. Then follows a pause that grows with the load, so that wake-ups are merged. */
@@ -174,11 +179,11 @@ export class Wakeups {
     const keys = new Set(sent.map(({ key }) => key));
     for (const [key, wakeup] of taken) {
       if (keys.has(key) && wakeup.after !== undefined) this.options.onWakeup(wakeup);
-      if (!keys.has(key) && performance.now() - wakeup.since < milliseconds.transaction) this.unsent.set(key, wakeup);
+      if (!keys.has(key) && performance.now() - wakeup.since < transactionWaitMs.dropAfter) this.unsent.set(key, wakeup);
     }
     if (keys.size === 0) return;
     this.merged -= merged;
-    await pausedFor(Math.min(gap.longest, Math.max(gap.shortest, 2 * merged)), this.stopping.signal);
+    await pausedFor(Math.min(pauseAfterFlushMs.longest, Math.max(pauseAfterFlushMs.shortest, 2 * merged)), this.stopping.signal);
   }
 
   private rowOf({ kind, name, due }: Wakeup): { readonly payload: string; readonly channel: string } {

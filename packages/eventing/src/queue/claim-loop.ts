@@ -88,6 +88,7 @@ export class ClaimLoop {
         .then(() => (renewing = undefined));
     };
     this.added += 1;
+    // Renewing three times per claim lets a claim survive one failed renewal.
     this.sources.set(source, { position: this.added, dueAt: 0, renewal: setInterval(renew, source.claimMs / 3) });
     this.wake();
     if (!this.isRunning) void this.run();

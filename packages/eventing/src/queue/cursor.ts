@@ -15,7 +15,7 @@ export class Cursor {
   id = firstId;
   private reported = Infinity;
 
-  /** Makes the next search look back to this time, in milliseconds since 1970. */
+  /** Makes the next search look back to this time, in milliseconds since 1970. One millisecond more allows for rounding. */
   report(due: number): void {
     this.reported = Math.min(this.reported, Math.floor(due - 1) * 1_000);
   }

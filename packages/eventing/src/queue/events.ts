@@ -67,7 +67,7 @@ export const withoutStoredCopies = async (
 
 const rowOf = ({ message, event, postponement, error }: PostponedMessage): object => {
   const { failedDeliveries, firstFailedAt, envelope } = message;
-  // RabbitMQ's receiver gives every message a `firstFailedAt`.
+  // `firstFailedAt` alone proves no failure, because RabbitMQ's receiver gives every message one.
   const hasFailed = failedDeliveries > 0 || envelope?.properties.headers?.['x-ordermill-first-failed-at'] !== undefined;
   return {
     ms: postponement.ms,

@@ -1,7 +1,7 @@
 const longestMs = 20;
 
 /**
- * Lets finished jobs wait for each other, so that one statement completes many. The wait grows with the size of the previous
+ * Lets finished jobs wait for each other, so that one statement completes many. The wait is about 2 ms per job of the previous
  * batch, so it is short at low rates.
  *
  * The wait ends early once as many jobs have finished as are still running. The next claim needs their slots, and later jobs of

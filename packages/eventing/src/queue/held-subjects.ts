@@ -107,8 +107,8 @@ const eventsAtOnce = 2_000;
 
 /**
  * A duplicate of a handled event can wait behind a dead letter until its inbox record has expired, and would then take effect
- * again. So before retention deletes the records older than `cutoff`, this moves the records of waiting events up to that time.
- * It stops early if `signal` aborts.
+ * again. So before retention deletes the records older than `cutoff`, this sets the time of waiting events' records to
+ * `cutoff`, which keeps them. It stops early if `signal` aborts.
  */
 export const keepRecordsOfHeld = async (
   database: Queryable,

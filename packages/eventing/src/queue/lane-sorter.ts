@@ -51,10 +51,11 @@ type Position = Readonly<Pick<Cursor, 'due' | 'id'>>;
 
 /** One run through the unsorted jobs. */
 interface Pass {
-  readonly nextMs: Promise<number>;
-  /** Resolves when claims may begin: after the first page if there is only one lane, and otherwise after the whole pass. */
+  /** Resolves at the end of the pass, with the milliseconds until there may be more new jobs. */
+  readonly finished: Promise<number>;
+  /** Resolves when claims may begin: after the whole pass or, if there is only one lane, as soon as one page is sorted. */
   readonly claimable: Promise<unknown>;
-  /** Until when claims wait for it, by the clock of `performance.now()`. */
+  /** Until when claims wait for `claimable`, by the clock of `performance.now()`. */
   readonly waitUntil: number;
 }
 
@@ -80,8 +81,8 @@ export class LaneSorter implements Source {
   readonly onError: (error: unknown) => void;
   private readonly cursor = new Cursor();
   private pass: Pass | undefined;
-  /** Whether new jobs were announced since the last search began. */
-  private isExpected = true;
+  /** Whether due jobs were announced since the last read at the cursor began. `found` can set it at any `await` of a running pass. */
+  private hasAnnouncedJobs = true;
   private isDraining = false;
   /** Undefined once an event has had the grouping extension, or its absence has been reported. */
   private eventsWithoutGroup: number | undefined = 0;
@@ -98,7 +99,7 @@ export class LaneSorter implements Source {
 
   drain(): Promise<void> {
     this.isDraining = true;
-    return this.options.loop.remove(this, () => Promise.allSettled([this.pass?.nextMs]));
+    return this.options.loop.remove(this, () => Promise.allSettled([this.pass?.finished]));
   }
 
   /** A job was written that is due at this time, in milliseconds since 1970. */
@@ -112,7 +113,7 @@ export class LaneSorter implements Source {
   async catchUp(): Promise<void> {
     if (this.pass) await waitFor(this.pass);
     // Jobs that were announced after the last search of that pass need another one.
-    if (this.isExpected) await waitFor(this.beginPass());
+    if (this.hasAnnouncedJobs) await waitFor(this.beginPass());
   }
 
   firstDue(parameter: Parameter, isThorough: boolean): string {
@@ -127,11 +128,11 @@ export class LaneSorter implements Source {
 
   found(due: number, inMs: number): void {
     this.cursor.report(due);
-    if (inMs <= 0) this.isExpected = true;
+    if (inMs <= 0) this.hasAnnouncedJobs = true;
   }
 
   claim(): Promise<number> {
-    return this.beginPass().nextMs;
+    return this.beginPass().finished;
   }
 
   /** Sorting claims nothing. */
@@ -144,13 +145,14 @@ export class LaneSorter implements Source {
     const { groupBy, priorityBy, loop } = this.options;
     const hasOneLane = groupBy === undefined && priorityBy === undefined;
     let onFullPage = ignore;
-    const firstPage = new Promise<void>((resolve) => (onFullPage = resolve));
-    const nextMs = this.sortAll(onFullPage).finally(() => (this.pass = undefined));
-    const claimable = hasOneLane ? Promise.race([nextMs, firstPage]) : nextMs;
+    // A page is full if another one follows it. A pass without a full page never resolves this promise, but `finished` does resolve.
+    const firstFullPage = new Promise<void>((resolve) => (onFullPage = resolve));
+    const finished = this.sortAll(onFullPage).finally(() => (this.pass = undefined));
+    const claimable = hasOneLane ? Promise.race([finished, firstFullPage]) : finished;
     // The callers report a failure, and the next poll finds the jobs again.
-    void nextMs.then((ms) => loop.expect(this, ms), ignore);
+    void finished.then((ms) => loop.expect(this, ms), ignore);
     void claimable.catch(ignore);
-    this.pass = { nextMs, claimable, waitUntil: performance.now() + maxWaitMs };
+    this.pass = { finished, claimable, waitUntil: performance.now() + maxWaitMs };
     return this.pass;
   }
 
@@ -168,7 +170,8 @@ export class LaneSorter implements Source {
         continue;
       }
       this.cursor.advance(page.now);
-      if (this.isExpected) return 0;
+      // Jobs that were announced during this pass may lie behind the cursor, so another pass is due at once.
+      if (this.hasAnnouncedJobs) return 0;
       return Math.min(page.nextMs, hasSorted ? followUpMs : Infinity);
     }
     return Infinity;
@@ -177,7 +180,7 @@ export class LaneSorter implements Source {
   /** Reads and decodes the next page while PostgreSQL sorts this one, unless a job was announced that may lie behind the cursor. */
   private async sortAndReadAhead({ lanes, next }: Page): Promise<Page | undefined> {
     const sorting = this.sort(lanes);
-    const reading = next && !this.isExpected ? this.readPage(next) : undefined;
+    const reading = next && !this.hasAnnouncedJobs ? this.readPage(next) : undefined;
     // Neither statement may outlive the pass when the other fails.
     await Promise.allSettled([sorting, reading]);
     await sorting;
@@ -185,7 +188,7 @@ export class LaneSorter implements Source {
   }
 
   private readAtCursor(): Promise<Page> {
-    this.isExpected = false;
+    this.hasAnnouncedJobs = false;
     this.cursor.rewind();
     return this.readPage(this.cursor);
   }

@@ -44,8 +44,8 @@ interface LaneRow extends JobRow {
 }
 
 /**
- * The next claim tells the database which groups have changed. If none comes within this time, the changes are sent alone, for
- * other instances.
+ * The next claim tells the database which groups have changed. If no claim comes within this time, the changes are sent
+ * alone, because other instances may be waiting for them.
  */
 const groupChangesMs = 50;
 /** For this long after a claim has skipped a job, each finished job wakes its group. */
@@ -119,6 +119,7 @@ export class LaneStore extends JobStore {
     if (this.isSkipping) this.noteChange(this.freedGroups, group);
   }
 
+  /** Returns whether the job's group has changed, so that a claim may now find jobs that had to wait. */
   override settled(job: Job, { type }: Outcome): boolean {
     const { group = '' } = job;
     this.starts?.settled(job);

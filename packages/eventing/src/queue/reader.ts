@@ -137,8 +137,9 @@ export class QueueReader implements Source {
     this.options.loop.expect(this, 0);
   }
 
-  /** Like `expect`, for a timer whose transaction may not have committed yet. */
+  /** Like `expect`, for a timer whose transaction may not have committed yet. If it is due soon, the follow-up claims start over. */
   expectSet(due: number): void {
+    // The next claim may come before the commit. If it finds nothing, it raises -1 to 0, and the shortest pause follows.
     if (due < Date.now() + followUpMs.longest) this.emptyClaims = -1;
     this.expect(due);
   }
@@ -262,6 +263,7 @@ export class QueueReader implements Source {
       await pausedFor(afterFailureMs, signal);
     }
     this.useBudget(-jobs.length);
+    // Only jobs with a message have an outcome, in the same order. Any job without an outcome is released.
     await Promise.all(jobs.map((job) => this.settle(job, (job.message && outcomes.shift()) ?? release)));
   }
 
@@ -340,6 +342,8 @@ export class QueueReader implements Source {
     if (!isOurs) return undefined;
     if (beforeDeadLetter && !(await write(() => beforeDeadLetter(message, failure))))
       return this.repeat(() => store.complete(job));
+    // In the usual case, one statement replaces the job with its dead letter. Otherwise the letter is stored first, and then the row is
+    // held (if it names the letter) or completed.
     if (!letterId && !broker?.park) return this.excluding(write(() => store.deadLetter({ job, message, failure })));
     const letter = { ...failure, ...(letterId && { letterId }) };
     await this.excluding(

@@ -24,10 +24,11 @@ export interface EarlyEvent {
 type Offer = (key: string, event: CloudEvent, inMs: number) => Promise<unknown>;
 
 const maxEvents = 1_000;
+/** How many timers are set in advance, and how far apart. */
 const offeredAhead = 10;
 const turnMs = 1_000;
 
-/** SQL: the third parameter is `idsOf`. */
+/** SQL: the saga's early events whose ids are in $3, which is a result of `idsOf`. */
 const areAmong = `${isSaga} and id = any (${arrayIn('$3', 'uuid')}) and ${isOpen}`;
 const idsOf = (events: readonly EarlyEvent[]): string => `{${events.map(({ id }) => id).join()}}`;
 
@@ -69,7 +70,7 @@ export class EarlyEvents {
     return this.events.find((event) => event.id === id);
   }
 
-  /** The number of events that are ahead of `own`, or ahead of a new event. */
+  /** The number of offered events that are ahead of `own`. Without `own`, it counts all of them, because a new event comes last. */
   countAhead(own?: EarlyEvent): number {
     return this.events.slice(0, own && this.events.indexOf(own)).filter(({ status }) => status === 'offered').length;
   }
@@ -82,7 +83,7 @@ export class EarlyEvents {
     return row && (JSON.parse(row.body) as CloudEvent);
   }
 
-  /** Throws when the subject has too many. Then the event is tried again, and ends as a dead letter. */
+  /** Throws when the subject has too many early events. Then the event is tried again, and ends as a dead letter. */
   async add(event: CloudEvent): Promise<void> {
     const { consumer, subject } = this.saga;
     if (this.events.length >= maxEvents)

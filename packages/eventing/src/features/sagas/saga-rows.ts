@@ -24,7 +24,7 @@ export interface SagaRow extends SagaKey {
   /** Oldest first. */
   readonly undo: readonly SagaEvent[];
   readonly reason: string | null;
-  /** The id of the timer. Any other deadline is stale. */
+  /** The event id of the current deadline's timer. A deadline timer with any other id is stale. */
   readonly deadlineId: string | null;
   /** The correlation id and the extensions of its start. */
   readonly metadata: Readonly<Record<string, unknown>>;
@@ -126,6 +126,7 @@ export const saveSaga = (tx: Queryable, row: SagaRow, change: SagaChange): Promi
       `deadline_id = ${text(deadline?.id ?? null)}`,
       `deadline = ${text(deadline?.due.toISOString() ?? null)}::timestamptz`,
     );
+  // The cap keeps the sum from overflowing the integer column.
   if (ignored) sets.push(`ignored = least(ignored, 2000000000) + ${text(`${ignored}`)}::integer`);
   return tx.query({ text: `update eventing.sagas set ${sets.join(', ')} where ${isSaga} and ${isOpen}`, values });
 };

@@ -56,11 +56,12 @@ export const takeStep = async <Tx>(
     (one) => source === timerSource && String(timerkey).startsWith(keyPrefixOf(consumer, one)),
   );
   const starts = saga.handlerOf(notStarted, type) !== undefined;
-  if (purpose !== 'deadline' && purpose !== 'fail' && !starts && !saga.awaits(type)) throw unknown(`no handler for "${type}"`);
+  const needsHandler = purpose !== 'deadline' && purpose !== 'fail';
+  if (needsHandler && !starts && !saga.awaits(type)) throw unknownToInstance(`no handler for "${type}"`);
   checkSubject(subject);
   const statements: Queryable = { query: (statement) => service.database.queryIn(tx, statement) };
   const key = { consumer, subject };
-  // Most starts find no row, and most other events find one.
+  // Most starts find no row, so they go straight to the insert. Other events look for the row first. The saga's own timers never insert one.
   const found = purpose || !starts ? await lockSaga(statements, key) : undefined;
   const row = found ?? (purpose ? undefined : await lockOrInsertSaga(statements, key));
   if (!row) return;
@@ -101,7 +102,7 @@ class Step<Tx> {
     this.early = new EarlyEvents(locked.statements, locked.row, this.setOffer);
   }
 
-  /** An event has arrived. It can be a copy of an early one, whose inbox record has expired. */
+  /** An event has arrived. If its inbox record has expired, it can be a duplicate of an early event that is still stored. */
   async receive(): Promise<void> {
     const { saga, early } = this;
     const { event, row } = this.locked;
@@ -110,6 +111,7 @@ class Step<Tx> {
     const stored = early.isEmpty ? undefined : early.find(earlyIdOf(event));
     const handler = saga.handlerOf(row.step, event.type);
     if (handler && early.countAhead(stored) === 0) return this.handle(event, handler, stored);
+    // The event cannot be handled now, so it is ignored or kept as an early event. A type that no step awaits can only be a start.
     const isSecondStart = !saga.awaits(event.type);
     if (isSecondStart)
       this.service.onError(
@@ -140,7 +142,7 @@ class Step<Tx> {
     const ahead = early.countAhead(stored);
     if (ahead > 0) return early.offer(stored, ahead);
     const event = await early.read(stored);
-    // An operator may have corrected the data of its dead letter.
+    // The data comes from the timer, because an operator may have corrected it in the timer's dead letter.
     if (event) await this.handle({ ...event, data: timer.data }, handler, stored);
   }
 
@@ -160,7 +162,7 @@ class Step<Tx> {
     await this.decide(event, row.state, (saga) => saga.fail((event.data as { reason?: unknown } | null)?.reason));
   }
 
-  /** An event this old is not early. Its saga has probably ended and expired, so nothing will ever handle it. */
+  /** An event that is older than the inbox's retention is not early. Its saga has probably ended and expired, so nothing will ever handle it. */
   private reportIfOld(): void {
     const { event, row } = this.locked;
     if (!(Date.now() - Date.parse(event.time) > this.service.inboxMs)) return;
@@ -225,7 +227,7 @@ class Step<Tx> {
     );
   }
 
-  /** Offers the early events that the step takes, and writes the row. */
+  /** Offers the early events that the step takes, and writes the row. `hasMoved` means that a handler has just run. */
   private async save(change: SagaChange, hasMoved = false): Promise<void> {
     const { saga, early } = this;
     const { row, statements } = this.locked;
@@ -293,7 +295,7 @@ class Step<Tx> {
 
   private checkStep(): void {
     const { step } = this.locked.row;
-    if (step !== notStarted && !isEnd(step) && !this.saga.steps.includes(step)) throw unknown(`no step "${step}"`);
+    if (step !== notStarted && !isEnd(step) && !this.saga.steps.includes(step)) throw unknownToInstance(`no step "${step}"`);
   }
 
   /** A newer instance may have written the state, so an invalid state is retried like an unknown type, without counting as a failure at first. */
@@ -301,7 +303,7 @@ class Step<Tx> {
     const state = structuredClone(this.locked.row.state);
     if (!this.saga.state) return state;
     return (await validate(this.saga.state, state).catch((error: unknown) => {
-      throw unknown(`a schema that refuses its stored state (${String(error)})`);
+      throw unknownToInstance(`a schema that refuses its stored state (${String(error)})`);
     })) as object;
   }
 
@@ -316,7 +318,7 @@ class Step<Tx> {
   }
 }
 
-const unknown = (what: string): Error =>
+const unknownToInstance = (what: string): Error =>
   new UnreadableMessage('unknown_type', `the saga has ${what} in this instance; all instances of a service need the same sagas`);
 
 /** Other producers can send subjects that `publish` refuses. */

@@ -73,10 +73,10 @@ export interface SagaDetails extends StoredSaga {
 
 const limits = { counted: 10_000, page: 1_000, pageBytes: 8 * 1024 * 1024, reason: 2_000 };
 
-/** SQL: the condition of the index by step. */
+/** SQL: the condition of the partial index by step. A query must repeat it, or PostgreSQL cannot use that index. */
 const byStep = `step <> ''`;
 
-/** SQL: the values of a column, which reads one entry of the index for each. `condition` fixes the columns before it. */
+/** SQL: the distinct values of a column, with one index lookup per value. `condition` fixes the index's earlier columns. */
 const distinct = (column: string, condition = 'true'): string => `
   with recursive found (value) as (
     select min(${column}) from eventing.sagas where ${condition}
@@ -91,7 +91,7 @@ const fields = `'consumer', consumer, 'subject', subject, 'step', step, 'since',
 const read = async <Row>(database: Queryable, text: string, values: readonly (string | number | null)[]): Promise<Row[]> =>
   (await database.query<{ json: string }>({ text, values })).map(({ json }) => JSON.parse(json) as Row);
 
-/** By consumer and step. By default those of all services. */
+/** Counts sagas by consumer and step, for one service or for all. */
 export const countSagas = (database: Queryable, service?: string): Promise<readonly SagaCount[]> =>
   read(
     database,
@@ -158,7 +158,7 @@ const parseCursor = (cursor: unknown): readonly [since: string, subject: string]
   return [since, storable(text.slice(24))];
 };
 
-/** Undefined unless it has started. */
+/** Resolves with undefined unless the saga has started. */
 export const findSaga = async (database: Queryable, consumer: string, subject: string): Promise<StoredSaga | undefined> => {
   const text = `select json_build_object(${fields}, 'state', state)::text as json from eventing.sagas where ${isSaga} and started_at is not null`;
   return (await read<StoredSaga>(database, text, [consumer, storable(subject)]))[0];
