@@ -27,7 +27,7 @@ export const readMessage = (row: MessageRow): Pick<Message, 'body' | 'envelope' 
   };
 };
 
-/** A header can be bytes. */
+/** Restores a header that was a Buffer, which `JSON.stringify` has written as `{ type: 'Buffer', data }`. */
 const reviveBuffer = (_name: string, value: { type?: unknown; data?: unknown } | null): unknown =>
   value?.type === 'Buffer' && Array.isArray(value.data) ? Buffer.from(value.data as number[]) : value;
 

@@ -41,7 +41,7 @@ export const consumersWithTimers = `
     from found where consumer is not null)
   select consumer from found where consumer is not null`;
 
-/** The timers of named consumers that are due first. */
+/** Lists the timers of named consumers, the earliest first. */
 export const listNamedTimers = async (database: Queryable, filter: TimerFilter = {}): Promise<readonly StoredTimer[]> => {
   const { service = null, consumer = null, subject = null, limit = 100 } = filter;
   const rows = await database.query<{ timer: string }>({
@@ -64,8 +64,8 @@ export const runTimerNow = (database: Queryable, service: string, key: string): 
 
 /** As `cancel` of the service. Resolves with false when there is no such timer. */
 export const cancelTimer = async (database: Queryable, service: string, key: string): Promise<boolean> => {
-  // If the delete has to wait for a running handler, it misses a timer that this handler sets, so a second delete follows.
-  // eventing.take_timer_key would avoid that, but operators also work on older schemas that lack it.
+  // If the delete has to wait for a running handler, it misses a timer that this handler sets. So a delete that finds nothing is
+  // repeated once. eventing.take_timer_key would avoid that, but operators also work on older schemas that lack it.
   const remove = (): Promise<boolean> => changeTimer(database, service, key, (table) => `delete from ${table}`);
   return (await remove()) || remove();
 };

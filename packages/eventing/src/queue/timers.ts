@@ -40,6 +40,7 @@ export const bodyOfTimer = ({ key, id, type, subject, due, data, metadata }: Tim
     timerkey: key,
     ...metadata,
   };
+  // `data` is JSON already, so it is spliced in before the closing brace.
   return `${JSON.stringify(attributes).slice(0, -1)},"data":${data ?? JSON.stringify({ key })}}`;
 };
 

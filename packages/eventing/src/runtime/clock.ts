@@ -31,9 +31,10 @@ interface Member extends ClockOptions {
 const running = new Set<Member>();
 /** The clocks that were created since the last `advance`. Some belong to instances that only publish. */
 const clocks = new Set<WeakRef<Clock>>();
-const forgotten = new FinalizationRegistry<WeakRef<Clock>>((reference) => clocks.delete(reference));
+const clockCleanup = new FinalizationRegistry<WeakRef<Clock>>((reference) => clocks.delete(reference));
 /** Until a test has moved the time, the clock runs no extra statements. */
 let hasMoved = false;
+const quietPollMs = 2;
 const followTimeoutMs = 1_000;
 
 /**
@@ -54,7 +55,7 @@ export class Clock {
     if (this.refusal) return;
     const reference = new WeakRef(this);
     clocks.add(reference);
-    forgotten.register(this, reference);
+    clockCleanup.register(this, reference);
   }
 
   /** How far the time has been moved. An instance that does not run follows a running one. */
@@ -160,7 +161,7 @@ const checkGroup = async (member: Member): Promise<readonly Member[]> => {
 const advance = async (member: Member, ms: number, untilIdle: boolean): Promise<void> => {
   const known = new Set(groupOf(member));
   const reachable = new Set(await checkGroup(member));
-  /** Services can start and stop meanwhile. */
+  /** Services can start and stop meanwhile, so this returns the current group, without the services that failed `checkGroup`. */
   const group = (): readonly Member[] => {
     if (!running.has(member)) throw new Error(`${member.service} stopped during advance()`);
     return groupOf(member).filter((one) => reachable.has(one) || !known.has(one));
@@ -168,12 +169,13 @@ const advance = async (member: Member, ms: number, untilIdle: boolean): Promise<
   await checkNoneOutside(group());
   let left = ms;
   while (left > 0) {
-    const { nextMs } = await untilQuiet(() => readNextDueOf(group()), 2);
+    const { nextMs } = await untilQuiet(() => readNextDueOf(group()), quietPollMs);
     const step = Math.min(left, Math.ceil(nextMs));
     if (await moveIfIdle(group(), step)) left -= step;
   }
+  // Wait for the work that is due at the new time. Only with `untilIdle` can `hasOpenWork` be true, and then time moves further.
   for (;;) {
-    const { nextMs, hasOpenWork } = await untilQuiet(() => readNextDueOf(group(), untilIdle), 2);
+    const { nextMs, hasOpenWork } = await untilQuiet(() => readNextDueOf(group(), untilIdle), quietPollMs);
     if (!hasOpenWork) return;
     if (Number.isFinite(nextMs)) await moveIfIdle(group(), Math.ceil(nextMs));
   }

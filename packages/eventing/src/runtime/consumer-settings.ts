@@ -27,7 +27,7 @@ const isTrackedLive = `exists (
   select from eventing.instances where schedules -> consumers.consumer @> '"${tracksJobs}"' and ${isAlive})`;
 
 /**
- * Call it when an instance starts. If the instance has only schedules for a consumer, it leaves what other instances have stored.
+ * Call it when an instance starts. If it has only schedules for a consumer (no patterns), it keeps the settings of instances with handlers.
  */
 export const storeSettings = async (
   database: Queryable,

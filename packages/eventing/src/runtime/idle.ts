@@ -54,7 +54,7 @@ export class PendingWork {
     this.isRunning = false;
   }
 
-  /** Resolves when no work is left: in the services of this process without a broker, or in those that share its tables. */
+  /** Resolves when no work is left. Without a broker, it waits for this process's services, and on PostgreSQL for the whole namespace. */
   async idle(): Promise<void> {
     await untilQuiet(async () => {
       if (local.has(this)) return this.lookAtProcess();
@@ -112,6 +112,7 @@ export class PendingWork {
     // `advance` can move only the times in the database.
     await running.storeRetries();
     const limitedMs = (await engine.backpressure.limiter?.askNow()) ?? 0;
+    // Work that only waits for the rate limit does not count as busy, because time must move before it can run.
     const isBusy = loop.isSettling || (limitedMs > 0 ? engine.scheduler.runner.hasAttempts : !engine.isIdle);
     const readers = [...running.readers].map(([{ table }, { store }]) => ({ table, reader: store.reader.bind(store) }));
     const dueMs = isBusy ? 0 : await readMsUntilDue(log.database, definition.name, readers, definition.policy.delays.length);
@@ -142,12 +143,12 @@ export class PendingWork {
 
 /** Work can move between services while they are being checked, so this waits for two idle checks in a row with the same revision. */
 export const untilQuiet = async <Look extends Quiet>(look: () => Promise<Look>, pauseMs = 10): Promise<Look> => {
-  let quietAt: string | undefined;
+  let idleRevision: string | undefined;
   for (;;) {
     const found = await look();
     const { isIdle, revision } = found;
-    if (isIdle && quietAt === revision) return found;
-    quietAt = isIdle ? revision : undefined;
+    if (isIdle && idleRevision === revision) return found;
+    idleRevision = isIdle ? revision : undefined;
     if (!isIdle) await sleep(pauseMs);
   }
 };

@@ -34,7 +34,7 @@ type StoredList = Partial<ConsumerMessages> & Pick<InFlight, 'ids' | 'unlisted'>
 /** Other programs can send any id, and jsonb rejects NUL and half of a surrogate pair. */
 const isStorable = (id: string): boolean => !/[\0\p{Cs}]/u.test(id);
 
-/** `messages` are by consumer. */
+/** Builds the entry for the column `schedules`. `messages` is keyed by consumer. */
 export const describeInFlight = (messages: ReadonlyMap<string, ConsumerMessages>): object => {
   const lists = [...messages].map(([consumer, held]): [string, StoredList] => {
     const ids = held.ids.filter(isStorable).slice(0, maxListed);

@@ -12,11 +12,11 @@ import { consumersWithTimers } from '../queue/stored-timers.js';
 import { readQueues } from '../transports/postgres/queues.js';
 import { problemsWithoutBroker } from './presence.js';
 
-/**
- * Work counts as abandoned after `unclaimed`, which is longer than a deploy's gap and than the 9 seconds of a crashed process's
- * claim.
- */
-const milliseconds = { unclaimed: 15_000, broker: 1_000, again: 300, withoutQueue: 60_000 };
+/** Longer than a deploy's gap, and than the 9 seconds of a crashed process's claim. */
+const abandonedAfterMs = 15_000;
+const brokerTimeoutMs = 1_000;
+const recountAfterMs = 300;
+const rememberMissingQueueMs = 60_000;
 
 /** Finds events that are waiting for a consumer that no instance runs. It may be a renamed consumer of this service, or belong to a subscriber. */
 export class MissingConsumers {
@@ -47,19 +47,20 @@ export class MissingConsumers {
     // A running instance counts as present even if it is not consuming, which happens while it has older events in the database.
     const handling = instances.flatMap(({ consumers }) => Object.keys(consumers).filter((name) => consumers[name]?.length));
     const present = new Set([...this.running, ...paused, ...handling]);
-    const others = known.map(({ consumer }) => consumer).filter((consumer) => !present.has(consumer));
+    const absent = known.map(({ consumer }) => consumer).filter((consumer) => !present.has(consumer));
     const unread = await this.findUnreadQueues(present);
-    const stored = new Set([...(await this.withStoredWork(others)), ...unread]);
-    const problems = [...others, ...unread].map(async (consumer) => {
+    const stored = new Set([...(await this.withAbandonedWork(absent)), ...unread]);
+    const problems = [...absent, ...unread].map(async (consumer) => {
       const queue = `${this.namespace}.${consumer}`;
       const advice =
         'Start an instance that has this consumer, and keep it running until they are handled. If a new consumer has the same handlers, it may have handled some already.';
       if (stored.has(consumer))
         return `Events are waiting in the database for the consumer ${consumer}, which no instance runs. ${advice} If it is gone for good, run: ${adviseCommand(`consumers remove ${consumer}`)}`;
-      if (!known.some((one) => one.consumer === consumer && Number(one.queues) > 0)) return undefined;
+      const hasQueue = known.some((one) => one.consumer === consumer && Number(one.queues) > 0);
+      if (!hasQueue) return undefined;
       // Check twice, because a consumer briefly detaches from its queue when it changes its prefetch.
       const waiting =
-        (await this.countInQueue(consumer)) && (await sleep(milliseconds.again).then(() => this.countInQueue(consumer)));
+        (await this.countInQueue(consumer)) && (await sleep(recountAfterMs).then(() => this.countInQueue(consumer)));
       if (waiting === 0) return undefined;
       return `Events in the queue ${queue}: ${waiting}. No instance runs their consumer. ${advice} If it is gone for good, delete the queue.`;
     });
@@ -74,7 +75,9 @@ export class MissingConsumers {
   private async findUnreadQueues(read: ReadonlySet<string>): Promise<readonly string[]> {
     const { database, service } = this.log;
     const queues = (await readQueues(database, this.namespace)).map(({ consumer }) => consumer);
-    const unread = await this.withStoredWork(queues.filter((consumer) => serviceOf(consumer) !== service && !read.has(consumer)));
+    const unread = await this.withAbandonedWork(
+      queues.filter((consumer) => serviceOf(consumer) !== service && !read.has(consumer)),
+    );
     const events = 'select service as publisher from eventing.jobs where consumer = $1::text and key is null order by due desc';
     const subjects = 'select substr(source, 2) from eventing.held_subjects where consumer = $1::text order by due desc';
     // 0.2.0 does not store the publisher of an event, so every service reports such a queue.
@@ -86,15 +89,16 @@ export class MissingConsumers {
     return filled;
   }
 
-  private async withStoredWork(consumers: readonly string[]): Promise<readonly string[]> {
+  private async withAbandonedWork(consumers: readonly string[]): Promise<readonly string[]> {
     const waiting = consumers.length > 0 ? await readWaitingMs(this.log.database, queueTables, consumers) : [];
-    return consumers.filter((_, index) => Object.values(waiting[index] ?? {}).some((ms) => (ms ?? 0) >= milliseconds.unclaimed));
+    return consumers.filter((_, index) => Object.values(waiting[index] ?? {}).some((ms) => (ms ?? 0) >= abandonedAfterMs));
   }
 
+  /** Counts the messages in a consumer's queue on the broker. The count is 0 if somebody reads the queue, or if the broker cannot tell. */
   private async countInQueue(consumer: string): Promise<number> {
-    const isGone = performance.now() - (this.withoutQueue.get(consumer) ?? -Infinity) < milliseconds.withoutQueue;
+    const isGone = performance.now() - (this.withoutQueue.get(consumer) ?? -Infinity) < rememberMissingQueueMs;
     if (isGone || !this.bus?.consumersOf || !this.bus.connected) return 0;
-    const queue = await withDeadline(this.bus.consumersOf(consumer), milliseconds.broker, () => undefined).catch(
+    const queue = await withDeadline(this.bus.consumersOf(consumer), brokerTimeoutMs, () => undefined).catch(
       () => void this.withoutQueue.set(consumer, performance.now()),
     );
     return queue?.consumers === 0 ? queue.waiting : 0;

@@ -10,7 +10,7 @@ import type { ServiceParts } from './parts.js';
 import type { Presence } from './presence.js';
 import { readStoredStatus } from './status.js';
 
-const milliseconds = { broker: 1_000, count: 1_500, look: 3_000 };
+const timeoutsMs = { queueLength: 1_000, gauge: 1_500, findProblems: 3_000 };
 
 /** Finds the problems of a running service and counts its waiting work, for `status()`, the metrics and the console. */
 export class Monitor {
@@ -42,7 +42,7 @@ export class Monitor {
   /** Like `problems`, but first looks for work that is waiting elsewhere. `readStoredStatus` finds the remaining problems. Never rejects. */
   async findProblems(): Promise<readonly Problem[]> {
     const looking = Promise.all([this.missing.problems().catch(() => []), this.lookForBacklog()]);
-    const [missing] = await withDeadline(looking, milliseconds.look, () => [[]] as const);
+    const [missing] = await withDeadline(looking, timeoutsMs.findProblems, () => [[]] as const);
     return [...this.problems(), ...missing];
   }
 
@@ -78,8 +78,9 @@ export class Monitor {
     };
     const labelsOf = (consumer: string): Labels => (consumer === service ? { service } : { service, consumer });
     const [stored, own] = await Promise.all([readStoredStatus(log, policy), this.findProblems()]);
+    // `stored.relay` is absent if the database could not be read, and then the other reads are skipped.
     const unlessDown = async <Result>(read: () => Promise<Result>): Promise<Result | undefined> =>
-      stored.relay && withDeadline(read(), milliseconds.count, () => undefined).catch(() => undefined);
+      stored.relay && withDeadline(read(), timeoutsMs.gauge, () => undefined).catch(() => undefined);
     const names = consumers.map(({ definition }) => definition.name);
     const [leadership, counts, ofParts, waiting] = await Promise.all([
       unlessDown(() => relay.status()),
@@ -114,9 +115,9 @@ export class Monitor {
   private async lookForBacklogOf(consumer: RunningConsumer): Promise<void> {
     const [waitingMs] = await Promise.all([
       this.readWaitingMs(consumer.definition.name).catch(() => undefined),
-      withDeadline(this.countInQueue(consumer), milliseconds.broker, () => undefined).catch(() => undefined),
+      withDeadline(this.countInQueue(consumer), timeoutsMs.queueLength, () => undefined).catch(() => undefined),
     ]);
-    // In lanes, a due job may be waiting for its group's limits.
+    // Readers with a store of their own claim from lanes. They are skipped, because a due job may be waiting for its group's limits.
     for (const { table, createStore } of consumer.readers.keys())
       if (!createStore) consumer.engine.watchdog.sawBacklog(table.kind, waitingMs?.[table.kind] ?? undefined);
   }
@@ -125,7 +126,7 @@ export class Monitor {
   private countWaiting(consumer: RunningConsumer): Promise<number | null> {
     const counts = Promise.all([this.countInQueue(consumer), this.countStored(consumer.definition.name)]);
     const sum = counts.then(([inQueue, stored]) => inQueue + stored);
-    return withDeadline(sum, milliseconds.broker, () => null).catch(() => null);
+    return withDeadline(sum, timeoutsMs.queueLength, () => null).catch(() => null);
   }
 
   /** During a broker outage, a count waits for the connection and outlasts its callers' deadlines. Later callers share it, so that counts do not pile up. */
@@ -143,6 +144,7 @@ export class Monitor {
   private async countAndNoteBacklog(consumer: RunningConsumer): Promise<number> {
     const count = (await consumer.bus?.waiting(consumer.definition.name)) ?? 0;
     const isBacklog = count > 0 && count >= (this.lastInQueue.get(consumer) ?? 0);
+    // 0 reports a backlog of unknown age, and undefined reports none.
     consumer.engine.watchdog.sawBacklog('queue', isBacklog ? 0 : undefined);
     this.lastInQueue.set(consumer, count);
     return count;

@@ -16,7 +16,7 @@ const maxMessageLength = 2_000;
 
 /** Keeps the problems of this instance in the database. */
 export class ProblemReporter {
-  /** All times are by the clock of `performance.now()`. */
+  /** When a check last found no problem. All times are by the clock of `performance.now()`. */
   private healthyAt = 0;
   /** The codes that the row has, and when they were written. `codes` is undefined after a failed write. */
   private stored: { readonly codes: string | undefined; readonly at: number } = { codes: '', at: 0 };
@@ -58,8 +58,10 @@ export class ProblemReporter {
   private isOutdated(codes: string): boolean {
     const now = performance.now();
     const isOld = now - this.stored.at >= milliseconds.refresh;
-    if (this.stored.codes === undefined) return isOld;
-    if (this.stored.codes === '') return now - this.healthyAt >= milliseconds.grace;
+    const hasWriteFailed = this.stored.codes === undefined;
+    if (hasWriteFailed) return isOld;
+    const isStoredAsHealthy = this.stored.codes === '';
+    if (isStoredAsHealthy) return now - this.healthyAt >= milliseconds.grace;
     return isOld || codes !== this.stored.codes;
   }
 

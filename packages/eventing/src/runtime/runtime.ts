@@ -173,7 +173,7 @@ export class Runtime {
     return this.consumers.reduce((sum, { engine }) => sum + engine.scheduler.runner.abandon(), 0);
   }
 
-  /** Follows a change of the stored pause at once. Never rejects: the next poll reads it too. */
+  /** Applies a change of a consumer's stored pause at once. It ignores a failure, because the next poll reads the pause too. */
   async readPause(consumer: string): Promise<void> {
     if (this.isRunning) await Promise.allSettled([this.find(consumer)?.engine.backpressure.pause.refresh()]);
   }

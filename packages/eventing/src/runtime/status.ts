@@ -38,11 +38,12 @@ export interface StoredStatus {
 
 /** Probes and scrapers usually wait 10 seconds. */
 const timeoutMs = 8_000;
-const lateSeconds = 60;
+const maxLateSeconds = 60;
 
 /** Never rejects: if the database cannot be read, that is returned as a problem. */
 export const readStoredStatus = async (log: ServiceLog, policy: RetryPolicy): Promise<StoredStatus> => {
   const { database, service } = log;
+  // `read` fills this step by step, so that the values it has read survive a later failure or the timeout.
   let known: Omit<StoredStatus, 'problems'> = {};
   const read = async (): Promise<readonly Problem[]> => {
     known = { relay: await readRelayStatus(database, service) };
@@ -70,7 +71,7 @@ const problemsOfTimers = (timers: TimersStatus): readonly Problem[] => {
   const late = `A timer has been due for ${Math.round(timers.lateSeconds)} seconds. Check that an instance is running and has added a handler for it with eventing.on.`;
   return [
     ...(timers.failing > 0 ? [{ code: 'timers_failing', message: failing }] : []),
-    ...(timers.lateSeconds > lateSeconds ? [{ code: 'timers_late', message: late }] : []),
+    ...(timers.lateSeconds > maxLateSeconds ? [{ code: 'timers_late', message: late }] : []),
   ];
 };
 
@@ -80,6 +81,7 @@ const unavailable = (reason: string): readonly Problem[] => [
 
 const messageOf = (error: unknown): string => (isError(error) ? error.message : String(error));
 
+/** `explainMissingSchema` always throws: a new error if the schema is incomplete, and otherwise the error that it was given. */
 const explain = (error: unknown): readonly Problem[] => {
   try {
     return explainMissingSchema(error);

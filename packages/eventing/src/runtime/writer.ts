@@ -62,7 +62,7 @@ export class Writer<Tx> {
     const at = checkTimer(timer);
     const { eventId, correlationId, extensions, ...event } = await this.check(timer, this.commonExtensions());
     if (clock.mayBeBehind) await this.followClock(tx);
-    // Rows have the time of the database.
+    // Rows are stored in the database's time, so a given `at` loses the offset by which tests have moved the clock. `inMs` never had it.
     const due = new Date(at.getTime() - (inMs === undefined ? clock.offsetMs : 0));
     // All releases turn each field of the metadata into an attribute of the timer's event.
     const metadata = {
@@ -128,7 +128,7 @@ export class Writer<Tx> {
     };
   }
 
-  /** Where the client does not report the end of a transaction, notifies at once. */
+  /** Calls `onWritten` when the transaction has ended, or at once if the database client does not report the end. */
   private notifyAfter(tx: Tx, { transactionId, ...work }: Written): void {
     const { database, onWritten } = this.options;
     const end = database.endOf?.(tx);

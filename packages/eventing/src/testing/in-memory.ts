@@ -53,6 +53,7 @@ export class InMemoryInbox extends Inbox {
         remaining.delete(event);
       }
     });
+    // Only a single event's error is thrown. In a batch, the failed events are returned with the other unhandled ones.
     for (const result of await Promise.allSettled(runs))
       if (result.status === 'rejected' && events.length === 1) throw result.reason;
     return [...remaining];

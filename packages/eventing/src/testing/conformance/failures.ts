@@ -6,8 +6,8 @@ import type { CloudEvent } from '../../core/event.js';
 import { type BrokerUnderTest, Gate, type OpenBus, publishSurely, serve, testEvent, testEvents, testPolicy } from './fixtures.js';
 
 // A broker counts whole milliseconds, and a Node timer may fire a fraction of a millisecond early.
-const clockGranularity = 1;
-const generous = 2_000;
+const clockGranularityMs = 1;
+const maxLatenessMs = 2_000;
 
 export const failure = (open: OpenBus): void => {
   it('handles the events of a failed batch one by one, and retries only those that fail', async () => {
@@ -61,8 +61,8 @@ export const failure = (open: OpenBus): void => {
       ok(ms >= tier * (1 - jitter) && ms <= tier * (1 + jitter), `${ms} ms is within the jitter of ${tier} ms`);
       const before = tries.all[(round + 1) * immediateTries - 1]?.at ?? NaN;
       const waited = (tries.all[(round + 1) * immediateTries]?.at ?? NaN) - before;
-      ok(waited >= ms - clockGranularity, `waited ${waited} ms of ${ms} ms`);
-      ok(waited < ms + generous, `waited ${waited} ms instead of ${ms} ms`);
+      ok(waited >= ms - clockGranularityMs, `waited ${waited} ms of ${ms} ms`);
+      ok(waited < ms + maxLatenessMs, `waited ${waited} ms instead of ${ms} ms`);
     }
   });
 

@@ -27,7 +27,7 @@ export interface BrokerUnderTest {
 }
 
 export interface BusHarness {
-  /** `services` are the patterns by service, `retryDelays` milliseconds. */
+  /** `services` has the patterns of each service. `retryDelays` are in milliseconds. */
   open(services: Readonly<Record<string, readonly string[]>>, retryDelays: readonly number[]): Promise<BusUnderTest>;
   /** `none` for a bus without a broker: skips the tests of lost connections. */
   readonly broker: BrokerUnderTest | 'none';

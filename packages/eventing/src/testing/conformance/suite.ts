@@ -160,7 +160,7 @@ const sending = (open: OpenBus): void => {
     const events = testEvents(50, 50);
     const sent = Promise.all(events.map((event) => bus.send('one', event)));
     let waiting = 0;
-    // A consumer may have received some of them.
+    // The consumer may have prefetched up to two of the events, which then no longer count as waiting.
     while (waiting < events.length - 2) waiting = await bus.waiting('one');
     ok(waiting <= events.length);
     gate.open();

@@ -13,7 +13,7 @@ interface Absence {
   readonly timeout: NodeJS.Timeout;
 }
 
-const longestMs = 30_000;
+const maxAbsenceMs = 30_000;
 
 /** The services that are starting or stopping. Publishing waits for them, because they would otherwise miss events. */
 const absent = new Map<LocalService, Absence>();
@@ -38,7 +38,7 @@ export const announceChange = (): void => {
 /** Makes buses that were created before the time `before` wait until the service is back, for at most 30 seconds. */
 export const awaitService = (service: LocalService, before: number): void => {
   stopAwaiting((other) => other === service);
-  const timeout = setTimeout(() => stopAwaiting((other) => other === service), longestMs).unref();
+  const timeout = setTimeout(() => stopAwaiting((other) => other === service), maxAbsenceMs).unref();
   absent.set(service, { before, timeout });
 };
 

@@ -179,6 +179,7 @@ class InProcessReceiver implements Receiver, QueueListener {
 
   private take(): void {
     const { queue } = this.options;
+    // A subscription without a prefetch takes batches. `this.prefetch` limits how many batches or single messages run at once.
     const { prefetch, batchSize, ordered } = this.subscription;
     this.isBatchScheduled = false;
     if (!this.attached || (ordered && !queue.isFirst(this))) return;

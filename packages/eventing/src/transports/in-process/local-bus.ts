@@ -92,12 +92,13 @@ export class LocalBus extends InProcessEventBus {
   override async close(): Promise<void> {
     const { service } = this.local;
     this.isClosing = true;
+    // Only the buses that exist now wait for this service to come back.
     if (service) awaitService(service, performance.now());
     announceChange();
     await super.close();
     if (!service) return void shops.delete(this.queues);
     for (const name of this.subscribed) this.forget(name);
-    // Another instance of the service handles its events.
+    // If its queues remain, another instance of the service handles its events, so publishers need not wait.
     if ([...this.subscribed].every((name) => this.queues.has(name))) stopAwaiting((other) => other === service);
   }
 

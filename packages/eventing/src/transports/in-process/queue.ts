@@ -96,15 +96,16 @@ export class InProcessQueue {
     return this.waiting.splice(0, size);
   }
 
-  /** Returns messages that `consumer` did not handle to the front of the queue. Rejects them when there is no other consumer. */
+  /** Returns messages that `consumer` did not handle to the front of the queue. Rejects them if no consumer is left to take them. */
   requeue(deliveries: readonly Delivery[], consumer: QueueListener): void {
-    const others = [...this.consumers].filter((other) => other !== consumer || other.isPaused);
-    if (others.length === 0) for (const { reject } of deliveries) reject(this.noConsumer());
+    // A consumer that has only paused can take the messages again later.
+    const takers = [...this.consumers].filter((other) => other !== consumer || other.isPaused);
+    if (takers.length === 0) for (const { reject } of deliveries) reject(this.noConsumer());
     else if (deliveries.length > 0) {
       this.waiting.unshift(...deliveries);
       this.waiting.sort((a, b) => a.number - b.number);
     }
-    for (const other of others) other.notify();
+    for (const taker of takers) taker.notify();
   }
 
   /** Delivers a failed message again after `ms` milliseconds. `tier` is that delay without its jitter. */
@@ -112,7 +113,7 @@ export class InProcessQueue {
     const { firstFailedAt = new Date() } = delivery;
     const message = { ...delivery, failedDeliveries: delivery.failedDeliveries + (uncounted ? 0 : 1), attempts, firstFailedAt };
     const sinceFirstFailure = Date.now() + ms - firstFailedAt.getTime();
-    // An uncounted retry is short, and its cause may be that the database is down.
+    // An uncounted retry stays in memory, because its delay is short and its cause may be that the database is down.
     const isLong = !uncounted && (tier > maxMsInMemory.delay || sinceFirstFailure > maxMsInMemory.sinceFirstFailure);
     this.delay({ message, error, dueAt: performance.now() + ms, isLong }, ms);
   }

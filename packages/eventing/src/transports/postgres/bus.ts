@@ -35,7 +35,7 @@ export class PostgresBus extends EventBus implements TableBus {
   private known: { readonly revision: string | undefined; readonly queues: readonly Queue[] } | undefined;
   private readonly receivers = new Map<QueueReader, string>();
   private readonly loop: ClaimLoop;
-  /** By the clock of `performance.now()`. */
+  /** After NOTIFY has failed, statements leave it out until this time, by the clock of `performance.now()`. */
   private mayNotifyAt = 0;
   private isClosed = false;
 
@@ -45,7 +45,7 @@ export class PostgresBus extends EventBus implements TableBus {
     this.loop = new ClaimLoop(options.database, options.onError);
   }
 
-  /** SQL. The relay reads it together with a page of the log, so it knows every queue that is older than an event. */
+  /** SQL: the revision of the queues. The relay reads it with each page of the log, so it knows every queue that is older than an event. */
   readonly revision = (parameter: Parameter): string => revisionOfQueues(this.options.namespace, parameter);
 
   /**
@@ -147,7 +147,7 @@ export class PostgresBus extends EventBus implements TableBus {
     return queues.filter(({ patterns }) => patterns.some((pattern) => matchesTopic(pattern, routingKey)));
   }
 
-  /** A failed NOTIFY undoes the whole statement, so the statement is repeated without it. */
+  /** Resolves with false if the fence has failed. A failed NOTIFY undoes the whole statement, which is then repeated without NOTIFY. */
   private async storeAndAnnounce(copies: readonly Copy[], fence?: Fence): Promise<boolean> {
     const wake = performance.now() >= this.mayNotifyAt ? this.wakeOthers : undefined;
     try {

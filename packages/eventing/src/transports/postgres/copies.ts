@@ -24,6 +24,7 @@ export const storeCopies = async (
   fence?: Fence,
   wake?: WakeOthers,
 ): Promise<boolean> => {
+  // An unordered consumer gets a message as a job. An ordered consumer gets it as a held event of its subject.
   const jobs = copies.flatMap(({ event: { id, type, source, subject }, message, queues }) => {
     const consumers = queues.flatMap(({ consumer, ordered }) => (ordered ? [] : consumer));
     if (consumers.length === 0) return [];

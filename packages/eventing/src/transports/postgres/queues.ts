@@ -36,8 +36,12 @@ export const bindQueues = async (
   { namespace, hasBroker, isOwn }: Binding,
 ): Promise<void> => {
   if (queues.length === 0) return;
-  const isWanted = isHandledLive('queues.consumer', 'coalesce(instances.ordered @> to_jsonb(queues.consumer), true)');
-  const ordered = (declared: string): string => (isOwn ? `(${declared} or (queues.ordered and ${isWanted}))` : 'queues.ordered');
+  const isOrderedByLiveInstance = isHandledLive(
+    'queues.consumer',
+    'coalesce(instances.ordered @> to_jsonb(queues.consumer), true)',
+  );
+  const ordered = (declared: string): string =>
+    isOwn ? `(${declared} or (queues.ordered and ${isOrderedByLiveInstance}))` : 'queues.ordered';
   await database.query({
     text: `insert into eventing.queues (namespace, consumer, patterns, ordered, has_broker)
            select $1::text, consumer, patterns, coalesce(ordered, false), ${hasBroker}

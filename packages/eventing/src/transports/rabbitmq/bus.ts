@@ -125,7 +125,7 @@ export class RabbitMqEventBus extends EventBus {
   /** Counts the ready messages and the consumers of a service's queue. Waits for a connection. Rejects when there is no queue. */
   override async consumersOf(service: string): Promise<{ readonly waiting: number; readonly consumers: number }> {
     const { queue } = this.declaration.namesOf(service);
-    // While RabbitMQ is short of memory, it does not read from connections that publish.
+    // Prefer the consuming connection, because RabbitMQ does not read from connections that publish while it is short of memory.
     const { model } = await (this.consuming ?? this.publishing).open(this.closing.signal);
     if (this.counting?.model !== model) this.counting = new RenewableChannel(model);
     const { messageCount, consumerCount } = await this.counting.run((channel) => channel.checkQueue(queue));
@@ -234,7 +234,7 @@ export class RabbitMqEventBus extends EventBus {
     }
   }
 
-  /** While RabbitMQ is short of memory, it does not read from connections that publish. */
+  /** Prefers the consuming connection, because RabbitMQ does not read from connections that publish while it is short of memory. */
   private get unblockedSession(): Session | undefined {
     return this.consuming?.current ?? this.publishing.current;
   }
@@ -242,7 +242,7 @@ export class RabbitMqEventBus extends EventBus {
   private async restore(session: Session, isSettled: boolean): Promise<void> {
     const errors = await this.declaration.restore(session.model, { isSettled }).catch((error: unknown) => [error]);
     this.publisher.pump();
-    // A lost connection is reported separately.
+    // A lost connection is reported separately, so let its `close` event arrive, and drop the errors if the session has ended.
     await setImmediate();
     if (session !== this.unblockedSession || this.closing.signal.aborted) return;
     for (const error of errors) if (!this.undeclared.includes(messageOf(error))) this.onError(error);

@@ -80,7 +80,7 @@ const readTlsParameters = async (parameters: URLSearchParams): Promise<TlsOption
   return {
     ca,
     cert,
-    // One file may hold both.
+    // Without a keyfile, the certfile may hold the key too.
     key: key ?? cert,
     passphrase: parameters.get('password') ?? undefined,
     ...(servername && servername !== 'disable' ? { servername } : {}),

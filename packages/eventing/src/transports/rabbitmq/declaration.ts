@@ -83,8 +83,9 @@ export class Declaration {
   async declare(model: ChannelModel): Promise<void> {
     await withRenewable(model, async (channel) => {
       const hasExchange = await this.declareExchange(channel);
+      // If the marker is gone, `findExchange` tells `recovery` of the loss.
       if (this.recovery.hasSeen(this.marker)) await this.findExchange(channel, this.marker);
-      // A subscription may be added meanwhile.
+      // `addSubscription` may be called during the awaits, so repeat until a pass ends without a new subscription.
       for (let declared = -1; declared !== this.subscriptions.length;) {
         declared = this.subscriptions.length;
         for (const service of this.services) {
@@ -108,7 +109,10 @@ export class Declaration {
     });
   }
 
-  /** Restores what was deleted: RabbitMQ does not tell a consumer that its bindings are gone. Resolves with the errors. */
+  /**
+   * Restores what was deleted: RabbitMQ does not tell a consumer that its bindings are gone. Resolves with the errors. `isSettled`
+   * means that the connection has been open long enough to create the `marker`.
+   */
   restore(model: ChannelModel, { isSettled }: { readonly isSettled: boolean }): Promise<readonly unknown[]> {
     return withRenewable(model, async (channel) => {
       const errors: unknown[] = [];
@@ -154,6 +158,7 @@ export class Declaration {
   private async declareExchange(channel: RenewableChannel): Promise<boolean> {
     const { exchange, recovery } = this;
     const mayBeLost = recovery.hasSeen(exchange) || recovery.isSpreading;
+    // `isSpreading` is read again, because `findExchange` starts the recovery when it misses the exchange.
     if (mayBeLost && !(await this.findExchange(channel, exchange)) && recovery.isSpreading) return false;
     if ((await this.createExchange(channel, exchange, 'topic')) || (await this.findExchange(channel, exchange))) return true;
     throw new Error(`the exchange "${exchange}" does not exist. Create it, or give the account configure permission for it`);
@@ -165,7 +170,10 @@ export class Declaration {
     return isCreated;
   }
 
-  /** Also true when the account may not ask: some versions of RabbitMQ 4 need the configure right for a passive declaration. */
+  /**
+   * Resolves with whether the exchange exists, and tells `recovery`. If the account may not ask, the exchange is assumed to exist:
+   * some versions of RabbitMQ 4 need the configure right for a passive declaration.
+   */
   private async findExchange(channel: RenewableChannel, name: string): Promise<boolean> {
     try {
       await this.ifAllowed(channel, `check ${name}`, (open) => open.checkExchange(name));
@@ -191,7 +199,7 @@ export class Declaration {
     return undefined;
   }
 
-  /** The retries of an ordered consumer wait in its database. */
+  /** The delays that need a retry queue. An ordered consumer has none of its own, because its retries wait in its database. */
   private delaysOf(service: string, ordered: boolean): ReadonlySet<number> {
     const usual = retryDelaysOf(this.topology, service);
     const own = this.subscriptionsOf(service).map(({ retryDelays = usual }) => retryDelays);

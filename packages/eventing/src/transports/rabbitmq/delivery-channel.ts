@@ -28,7 +28,7 @@ export const maxDeliveries = 10;
 /** Counts earlier deliveries. */
 export const deliveriesOf = ({ properties }: ConsumeMessage): number => Number(properties.headers?.['x-delivery-count'] ?? 0);
 
-const slowMs = 10_000;
+const widenAfterMs = 10_000;
 
 /**
  * Consumes a queue on one channel. Messages can only be settled on the channel that delivered them; once it is closed, settling does nothing.
@@ -43,16 +43,18 @@ export class DeliveryChannel {
   private readonly closing = new AbortController();
   /** The consumer at the broker. Its prefetch cannot change, so a change replaces it. */
   private current: { readonly tag: string; readonly prefetch: number } | undefined;
-  private consumers = 0;
+  private lastConsumerTag = 0;
+  /** The prefetch that the caller has asked for. `target` is the one to use now, which is at most 1 while the channel is cautious. */
   private wanted: number;
   private isCautious: boolean;
+  /** Set by `makeRoom`. RabbitMQ counts the prefetch per consumer, so replacing the consumer makes room. */
   private needsRoom = false;
   private replacing: Promise<void> | undefined;
   /** Message ids by delivery tag, oldest first. */
   private readonly unsettled = new Map<number, unknown>();
   private readonly handled: ConsumeMessage[] = [];
-  private gathering: NodeJS.Timeout | undefined;
-  private slow: NodeJS.Timeout | undefined;
+  private ackTimer: NodeJS.Timeout | undefined;
+  private widenTimer: NodeJS.Timeout | undefined;
 
   private constructor(
     private readonly channel: Channel,
@@ -103,13 +105,13 @@ export class DeliveryChannel {
     const { gatherAcksMs = 25 } = this.options;
     this.unsettled.delete(message.fields.deliveryTag);
     if (this.handled.push(message) >= this.target / 4) this.sendAcks();
-    else this.gathering ??= setTimeout(() => this.sendAcks(), gatherAcksMs).unref();
+    else this.ackTimer ??= setTimeout(() => this.sendAcks(), gatherAcksMs).unref();
   }
 
-  /** One acknowledgement covers all messages before the oldest unsettled one. */
+  /** One acknowledgement covers all messages before the oldest unsettled one. Later messages are acknowledged one by one. */
   sendAcks(): void {
-    clearTimeout(this.gathering);
-    this.gathering = undefined;
+    clearTimeout(this.ackTimer);
+    this.ackTimer = undefined;
     const [oldest = Infinity] = this.unsettled.keys();
     const handled = this.handled.splice(0).sort((a, b) => a.fields.deliveryTag - b.fields.deliveryTag);
     const last = handled.findLast(({ fields }) => fields.deliveryTag < oldest);
@@ -142,7 +144,7 @@ export class DeliveryChannel {
   }
 
   async close(): Promise<void> {
-    clearTimeout(this.slow);
+    clearTimeout(this.widenTimer);
     this.sendAcks();
     const open = !this.signal.aborted;
     this.closing.abort();
@@ -159,6 +161,7 @@ export class DeliveryChannel {
 
   private async update(): Promise<void> {
     try {
+      // `limit` and `makeRoom` can be called during a replacement, and then another one is needed.
       do await this.replace();
       while (this.isOutdated);
     } finally {
@@ -169,7 +172,7 @@ export class DeliveryChannel {
   private async replace(): Promise<void> {
     if (this.current) await this.channel.cancel(this.current.tag);
     this.needsRoom = false;
-    this.current = this.target > 0 ? { tag: `${(this.consumers += 1)}`, prefetch: this.target } : undefined;
+    this.current = this.target > 0 ? { tag: `${(this.lastConsumerTag += 1)}`, prefetch: this.target } : undefined;
     if (!this.current) return;
     await this.channel.prefetch(this.current.prefetch);
     await this.channel.consume(this.options.queue, this.receive, { consumerTag: this.current.tag });
@@ -187,8 +190,8 @@ export class DeliveryChannel {
       this.isCautious = false;
       void this.limit(this.wanted);
     };
-    clearTimeout(this.slow);
-    if (this.options.isSuspect?.(message)) this.slow = setTimeout(widen, slowMs).unref();
+    clearTimeout(this.widenTimer);
+    if (this.options.isSuspect?.(message)) this.widenTimer = setTimeout(widen, widenAfterMs).unref();
     else widen();
   }
 

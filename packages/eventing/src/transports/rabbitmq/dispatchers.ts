@@ -85,7 +85,10 @@ class BatchDispatcher implements Dispatcher {
     this.working = undefined;
   }
 
-  /** Messages of several flows in one batch are a sign of load. A single flow never causes a pause, and neither does a backlog. */
+  /**
+   * Under load, a pause lets the next batch grow. Several flows (correlation ids) in one batch are the sign of load. A single flow
+   * never causes a pause, and neither does a backlog, whose batches are full anyway.
+   */
   private pauseAfter(batch: readonly Delivery[]): number {
     const { pauseWhenBusyMs = 0, batchSize } = this.subscription;
     if (pauseWhenBusyMs === 0 || this.buffer.length >= batchSize || batch.length >= batchSize) return 0;
@@ -121,7 +124,7 @@ class ConcurrentDispatcher implements Dispatcher {
     return this.inFlight.size > 0;
   }
 
-  /** The processor finds the cause of a crash itself, within half of the delivery limit. */
+  /** The processor normally finds the cause of a crash itself, so a message is only suspect after half of RabbitMQ's delivery limit. */
   isSuspect(message: ConsumeMessage): boolean {
     return deliveriesOf(message) >= maxDeliveries;
   }

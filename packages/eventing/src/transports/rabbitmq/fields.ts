@@ -4,7 +4,7 @@ import type { Options } from 'amqplib';
 
 /** AMQP short strings have at most 255 bytes. */
 export const shortString = 255;
-const maxBytesPerUnit = 3;
+const maxUtf8BytesPerCodeUnit = 3;
 /** The buffer in which amqplib writes headers. */
 const maxHeaderBytes = 65_536;
 const maxDepth = 100;
@@ -12,7 +12,7 @@ const maxDepth = 100;
 const longestExpiration = 315_360_000_000;
 
 export const isShortText = (value: unknown): value is string =>
-  typeof value === 'string' && (value.length * maxBytesPerUnit <= shortString || Buffer.byteLength(value) <= shortString);
+  typeof value === 'string' && (value.length * maxUtf8BytesPerCodeUnit <= shortString || Buffer.byteLength(value) <= shortString);
 
 export const isSeconds = (value: unknown): value is number =>
   typeof value === 'number' && Number.isInteger(value) && value >= 0 && value < 2 ** 64;
@@ -50,7 +50,7 @@ export const checkProperties = (properties: Options.Publish): void => {
   const headers: unknown = properties.headers;
   if (!headers) return;
   if (typeof headers !== 'object') throw new TypeError('headers: must be an object');
-  let room = maxHeaderBytes - 4;
+  let room = maxHeaderBytes - 4; // the table of headers begins with its length
   for (const [name, value] of Object.entries(headers)) {
     if ((name === 'CC' || name === 'BCC') && value !== undefined && !Array.isArray(value))
       throw new TypeError(`headers.${name}: must be an array`);
@@ -72,11 +72,11 @@ export const sizeOfHeader = (name: string, value: unknown, room: number, depth =
   return isShortText(name) ? 1 + Buffer.byteLength(name) + sizeOf(value, room, depth) : Infinity;
 };
 
+/** A value takes 1 byte for its type. Text, bytes, arrays and objects add 4 for their length, a boolean 1, and a number at most 8. */
 const sizeOf = (value: unknown, room: number, depth: number): number => {
   if (typeof value === 'string' || Buffer.isBuffer(value)) return 5 + Buffer.byteLength(value);
   if (typeof value === 'boolean' || value === null) return 2;
-  // amqplib writes large negative numbers as integers of 64 bits. Erlang has no infinite numbers, and no NaN.
-  if (typeof value === 'number') return isNumber(value) ? 9 : Infinity;
+  if (typeof value === 'number') return isWritableNumber(value) ? 9 : Infinity;
   if (typeof value !== 'object' || depth > maxDepth) return Infinity;
   if (Object.hasOwn(value, '!')) return sizeOfTyped(value as Typed, room, depth);
   let size = 5;
@@ -87,7 +87,8 @@ const sizeOf = (value: unknown, room: number, depth: number): number => {
   return size;
 };
 
-const isNumber = (value: number): boolean =>
+/** Erlang has no infinite numbers and no NaN. amqplib can write a large number as an integer of 64 bits, so it must be whole and not too low. */
+const isWritableNumber = (value: number): boolean =>
   Number.isFinite(value) && value >= -(2 ** 63) && (Math.abs(value) < 2 ** 50 || Number.isInteger(value));
 
 /** How amqplib names the AMQP type of a value. */
@@ -101,13 +102,14 @@ const sizeOfTyped = ({ '!': type, value }: Typed, room: number, depth: number): 
   return typeof type === 'string' && types.get(type)?.(value) ? 9 : Infinity;
 };
 
-/** amqplib converts text to the number. */
+/** Also accepts a number as text, because amqplib converts it. */
 const numeric =
   (isValid: (value: number) => boolean): Test =>
   (value) =>
     (typeof value === 'number' || typeof value === 'string') && isValid(Number(value));
 const signed = (bits: number): Test => numeric(isBetween(-(2 ** (bits - 1)), 2 ** (bits - 1) - 1));
 const unsigned = (bits: number): Test => numeric(isBetween(0, 2 ** bits - 1));
+/** A test for integers of 64 bits: a value fits if cutting it to 64 bits does not change it. */
 const wide =
   (cut: (bits: number, value: bigint) => bigint): Test =>
   (value) => {

@@ -95,7 +95,10 @@ type Headers = Readonly<Record<string, unknown>>;
 /** The attempts that have failed since the message was published or last redriven. */
 const attemptsHeader = 'x-ordermill-attempts';
 
+/** Any publisher can write the headers, so their counts are capped. */
 const highestCount = 1_000;
+/** Each failed delivery can have many attempts. */
+const highestAttempts = highestCount ** 2;
 // Far below a frame's 128 KiB and the 64 KiB that amqplib can encode.
 const maxBytes = { error: 2_048, stack: 8_192, name: shortString, sender: 32_768 };
 
@@ -164,9 +167,10 @@ export const toMessage = (message: ConsumeMessage): Message => {
   // A dead letter that a shovel has moved back has its own id.
   const letterId: unknown = properties.headers?.['x-ordermill-redriven'] ?? properties.headers?.['x-ordermill-letter-id'];
   const letter = typeof letterId === 'string' && uuidPattern.test(letterId) ? { letterId } : undefined;
+  // Only a message that was a dead letter before has earlier failures.
   const earlier = (earlierFailedAt ?? letter) && { tries, firstFailedAt: earlierFailedAt ?? firstFailedAt, ...letter };
   const envelope = { exchange, routingKey, properties };
-  const attempts = countOf(properties.headers?.[attemptsHeader], highestCount ** 2);
+  const attempts = countOf(properties.headers?.[attemptsHeader], highestAttempts);
   return {
     body,
     failedDeliveries,

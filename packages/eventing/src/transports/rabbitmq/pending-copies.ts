@@ -3,6 +3,8 @@ import type { Delivery } from './delivery-channel.js';
 const milliseconds = { slowCopy: 250, crowdedDelay: 500 };
 /** The maximum number of messages that may wait for their copy without counting towards the prefetch. */
 const maxExcluded = 200;
+/** With this many pending copies, `waitMs` changes the delay, well before `maxExcluded` is reached. */
+const crowdedCopies = maxExcluded / 4;
 
 interface PendingCopiesOptions {
   readonly prefetch: () => number;
@@ -46,9 +48,12 @@ export class PendingCopies {
     this.copies.add(copying);
   }
 
-  /** How long a message waits in this process for a delay of `ms`. While many wait, the time is short, so that they do not fill the prefetch. */
+  /**
+   * How long a message waits in this process for a delay of `ms`. While many copies are pending, it is always 500 ms, whether `ms` is
+   * longer or shorter, so that long delays do not fill the prefetch.
+   */
   waitMs(ms: number): number {
-    const isCrowded = this.copies.size >= maxExcluded / 4;
+    const isCrowded = this.copies.size >= crowdedCopies;
     return isCrowded ? milliseconds.crowdedDelay : ms;
   }
 
@@ -60,7 +65,11 @@ export class PendingCopies {
     const prefetch = this.options.prefetch();
     this.slow += 1;
     this.slowInPrefetch.add(delivery);
-    if (this.options.excludesSlowCopies && this.slowInPrefetch.size >= prefetch / 2 && this.slow + prefetch <= maxExcluded) {
+    // Making room replaces the consumer at the broker, so it is done for many messages at once.
+    const fillsHalfOfPrefetch = this.slowInPrefetch.size >= prefetch / 2;
+    // The new room admits a whole prefetch of messages, whose copies may all be slow too.
+    const staysWithinLimit = this.slow + prefetch <= maxExcluded;
+    if (this.options.excludesSlowCopies && fillsHalfOfPrefetch && staysWithinLimit) {
       this.slowInPrefetch.clear();
       delivery.channel.makeRoom();
     }

@@ -23,6 +23,7 @@ interface Pending {
   readonly publication: Publication;
   readonly resolve: () => void;
   readonly reject: (error: Error) => void;
+  /** Whether the broker has returned the message because it reached no queue. */
   returned: boolean;
 }
 
@@ -129,6 +130,7 @@ export class Publisher {
   /** Publishes on one channel until it is lost. Resolves with true when a new channel should be opened at once. */
   private async serve({ model }: Session): Promise<boolean> {
     const channel = await model.createConfirmChannel();
+    // The channel's `error` listener and `renew` set this while the promise below is pending.
     let reopens = false;
     channel.on('drain', () => {
       this.writable = true;
@@ -136,7 +138,8 @@ export class Publisher {
     });
     channel.on('return', (message) => this.markReturned(message));
     channel.on('error', (error) => {
-      if (this.channel !== channel && this.channel) return;
+      const isReplaced = this.channel !== channel && this.channel !== undefined;
+      if (isReplaced) return;
       this.channel = undefined;
       reopens = !this.options.concernsAll?.(error);
       if (reopens) this.findRefused(error);
@@ -180,6 +183,7 @@ export class Publisher {
     return setInterval(() => {
       const { blocked } = this.options.connection;
       if (oldest && !blocked && this.unconfirmed.has(oldest)) this.renew();
+      // A blocked connection confirms nothing, so that time does not count.
       [oldest] = blocked ? [] : this.unconfirmed;
     }, msBetweenChecks).unref();
   }

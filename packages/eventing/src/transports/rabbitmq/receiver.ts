@@ -84,7 +84,7 @@ export class RabbitMqReceiver implements Receiver {
     return (this.drained ??= this.end());
   }
 
-  /** An ordered receiver closes its channel, so that another instance gets all messages in their order. */
+  /** A prefetch of 0 pauses. An ordered receiver then closes its channel, so that another instance gets all messages in their order. */
   limit(prefetch: number): void {
     if (prefetch === this.prefetch || this.draining.signal.aborted) return;
     this.prefetch = prefetch;
@@ -99,7 +99,7 @@ export class RabbitMqReceiver implements Receiver {
   async park(message: Message, failure: Failure, signal: AbortSignal): Promise<void> {
     const destination = { type: 'dead-letter-queue', failure } as const;
     try {
-      // A service that stops gives the broker a little time.
+      // If the service is already stopping, the broker still gets a few seconds to take the copy.
       await this.retries.sendCopy(message, destination, signal.aborted ? AbortSignal.timeout(milliseconds.longestCopy) : signal);
     } catch (error) {
       if (error instanceof Unroutable && this.channel) await this.retries.declare(this.channel, destination);
@@ -107,7 +107,10 @@ export class RabbitMqReceiver implements Receiver {
     }
   }
 
-  /** Closing the channel returns the remaining messages in order. After a cancel, the next active consumer would get later ones first. */
+  /**
+   * An ordered receiver does not cancel its consumer first, because the next active consumer would get later messages before the
+   * unsettled ones. Closing the channel returns them in order.
+   */
   private async end(): Promise<void> {
     this.draining.abort();
     const cancelled = this.subscription.ordered ? undefined : this.channel?.limit(0);
@@ -124,6 +127,7 @@ export class RabbitMqReceiver implements Receiver {
   private async run(): Promise<void> {
     const { connection, declaration } = this.options;
     const { service, ordered } = this.subscription;
+    // A paused ordered receiver opens no channel. `limit` and `end` wake this loop.
     while (this.subscription.ordered && this.prefetch === 0) {
       if (this.stopping.signal.aborted) return;
       await new Promise<void>((resolve) => (this.onLimit = resolve));
@@ -146,6 +150,7 @@ export class RabbitMqReceiver implements Receiver {
     });
     this.channel = channel;
     try {
+      // `drain` or `limit` may have been called while the channel was opening.
       if (this.draining.signal.aborted || (ordered && this.prefetch === 0)) return;
       void channel.limit(this.prefetch);
       await channel.ended;
@@ -196,6 +201,7 @@ export class RabbitMqReceiver implements Receiver {
       this.requeues += 1;
       channel.requeue(message);
     } else {
+      // RabbitMQ's delivery limit is getting close, so the message is replaced by a copy, whose count starts again.
       const policy = { delays: retryDelays.slice(0, 1), jitter: 0 };
       this.settleOne(delivery, afterOutage(policy, 'the service could not handle the message in time'));
     }

@@ -109,7 +109,7 @@ export class RetryPublisher {
     }
   }
 
-  /** The queue was deleted, or the retry policy has a delay that was not declared. */
+  /** Declares the queues again after a copy reached none: its queue was deleted, or the retry policy has a delay that was not declared. */
   async declare({ signal, model }: DeliveryChannel, destination: Destination): Promise<void> {
     const { subscription, declaration, onError } = this.options;
     if (destination.type === 'retry-queue') declaration.addDelay(destination.retry.delay.tier);

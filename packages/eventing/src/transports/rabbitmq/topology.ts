@@ -64,7 +64,8 @@ const practicallyUnlimited = 1_000_000_000;
 
 const quorum = { 'x-queue-type': 'quorum' };
 
-// With a delivery limit, RabbitMQ 3.10 returns messages to the front of the queue. Reaching the limit would take one out of its order.
+// RabbitMQ 3.10 returns messages to the front of a queue that has a delivery limit. The limit is huge, because a message that reached it
+// would be dead-lettered out of its order.
 const inOrder = { 'x-single-active-consumer': true, 'x-delivery-limit': practicallyUnlimited };
 
 // At-least-once dead lettering needs reject-publish, and both need quorum queues: https://www.rabbitmq.com/docs/quorum-queues#dead-lettering
