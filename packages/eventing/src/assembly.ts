@@ -67,11 +67,11 @@ export const assemble = <Tx>(setup: Setup<Tx>): { readonly bus: EventBus; readon
     reports.report(error, { part: 'consumer', ...attempt.context }),
   );
   const transport = transportOf(options);
-  const tables =
+  const postgresBus =
     transport === 'process'
       ? undefined
       : new PostgresBus({ database, namespace, isBesideBroker: transport === 'rabbitmq', ...busOptions });
-  const bus = openRabbitMq(setup) ?? tables ?? setup.joinProcess();
+  const bus = openRabbitMq(setup) ?? postgresBus ?? setup.joinProcess();
   const inboxOf: Stores<Tx>['inboxOf'] = (consumer, tracker) =>
     new TransactionInbox({
       database,
@@ -86,7 +86,7 @@ export const assemble = <Tx>(setup: Setup<Tx>): { readonly bus: EventBus; readon
     log,
     namespace,
     bus,
-    tables,
+    tables: postgresBus,
     encode: options.encode,
     listen: setup.listen,
     precedence: setup.host?.precedence,
@@ -101,7 +101,7 @@ export const assemble = <Tx>(setup: Setup<Tx>): { readonly bus: EventBus; readon
     inboxMs,
     expiries: [publishedEvents(log.service, eventsMs)],
     onSagaError: reports.report,
-    longestConfirmMs: tables ? confirmMs.broker : confirmMs.inProcess,
+    longestConfirmMs: postgresBus ? confirmMs.broker : confirmMs.inProcess,
     onFailure: reports.onFailure,
     onTimerFailure: reports.onTimerFailure,
     // Services in this process refuse events while they stop. Those events are published after the next start, so this is not reported.
@@ -151,7 +151,7 @@ const definitionOf = <Tx>(
     tracker,
     resultsMs: tracker && (typeof trackJobs === 'object' ? trackJobs.keepMs : stores.inboxMs),
     notices: handler && noticesWorkOf({ consumer: name, handler, shared, inbox, decode: events.decode }),
-    // An ordered consumer has tables of its own.
+    // Groups, priorities and job tracking need lanes, except in an ordered consumer, which has tables of its own.
     lanes: !ordered && (group ?? priorityBy ?? tracker) ? { group, priorityBy, trackJobs } : undefined,
     ...(isDefault ? { timers } : { namedTimers: timers }),
     deadlineTypes,
@@ -185,6 +185,6 @@ export const prepareSchema = async <Tx>(client: DatabaseClient<Tx>, mayMigrate: 
     throw new Error(
       `The schema eventing has version ${version}, and ${schemaVersions.length} is needed. Run: ${adviseCommand('migrate')}`,
     );
-  // A trigger does this before the first event of each session, but seed scripts turn triggers off.
+  // A trigger repairs the positions before the first event of each session, but seed scripts turn triggers off.
   await run({ text: 'select eventing.repair_positions()::text as repaired' }).catch(explainMissingSchema);
 };

@@ -59,6 +59,7 @@ All commands except sql need the npm package "pg".`;
 const newest = schemaVersions.length;
 /** One day less than the default retention of inbox records. */
 const longestRepublishedDays = 29;
+/** `--since` may be this far in the future, because it may come from another machine's clock. */
 const clockDifferenceMs = 60_000;
 const noService = 'No service has published from this database.';
 
@@ -211,6 +212,7 @@ const printProgress = async (database: DatabaseClient, first: Replay): Promise<v
   printOutcome(replay);
 };
 
+/** Prints what a replay has sent, or `text` instead, and warns if retention has deleted some of its events. */
 const printOutcome = (
   { service, to, sent, oldest, deletedUntil }: Pick<Replay, 'service' | 'to' | 'sent' | 'oldest' | 'deletedUntil'>,
   text?: string,

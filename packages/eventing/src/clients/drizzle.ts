@@ -44,6 +44,7 @@ export const fromDrizzle = <Tx extends Database<Tx>>(db: Database<Tx>): Database
     throw new TypeError('Drizzle must use a pool: with a single connection, transactions at the same time would mix');
   watch(db);
   return {
+    // Only a pool of node-postgres has `totalCount`.
     ...(db.$client && 'totalCount' in db.$client ? onPool(db, db.$client as Pool) : onPostgresJs(db)),
     queryIn: async (tx, statement) => {
       const own = transactions.get(tx);
@@ -75,7 +76,9 @@ type Connecting<Tx> = Pick<DatabaseClient<Tx>, 'query' | 'transaction'>;
 interface Transaction {
   /** Only on node-postgres. */
   readonly session?: PgSession;
+  /** Only on postgres.js: the error with which it has ended the transaction. If the work is still running, the connection was lost. */
   lost?: Error;
+  /** Whether the connection is to be replaced. */
   isSpoiled?: boolean;
 }
 
@@ -131,7 +134,7 @@ const onPostgresJs = <Tx extends Database<Tx>>(db: Database<Tx>): Connecting<Tx>
       } finally {
         transactions.delete(tx);
         forget(tx);
-        // postgres.js 3 would send COMMIT or ROLLBACK on the closed socket, which ends the process, or on the next one.
+        // postgres.js 3 would send COMMIT or ROLLBACK on the closed socket, which ends the process, or on the socket that replaces it.
         if (own.lost) await never();
       }
     };
@@ -202,6 +205,7 @@ const lend = <Tx extends Database<Tx>>(tx: Tx): Loan<Tx> => {
   const { _: meta, query: tables } = tx as unknown as { readonly _: object; readonly query: Record<string, object> };
   const query = Object.fromEntries(Object.entries(tables).map(([name, table]) => [name, copy(table, { session })]));
   const lent = copy(tx, { session, query, _: { ...meta, session } });
+  // The copied `transaction` is bound to the original, so nested transactions would bypass the loan.
   Reflect.deleteProperty(lent, 'transaction');
   open.set(lent, tx);
   watch(lent);
@@ -260,6 +264,7 @@ const lendPostgresJs = (client: object, own: Transaction | undefined): Required<
 const never = (): Promise<never> => new Promise(ignore);
 
 const run = async <Row extends object>(db: Executor, { text, values = [] }: Statement): Promise<Row[]> => {
+  // `split` puts the SQL at the even indexes, and the numbers of the parameters at the odd ones.
   const parts = text
     .split(/\$(\d+)/)
     .map((part, index) => (index % 2 === 0 ? sql.raw(part) : sql.param(values[Number(part) - 1])));

@@ -47,11 +47,16 @@ export const throwUncommitted = (error: unknown): never => {
  * the failure. Otherwise the session may be at fault: its server is read-only after a failover, or a handler has left a role or a setting behind.
  */
 export const spoilsConnection = (error: unknown): boolean =>
-  !(error instanceof TransactionRequiredError) && !/^(22|23|25P0[12]|40|55P03|P0)/.test(sqlStateOf(error));
+  !(error instanceof TransactionRequiredError) && !harmlessStates.test(sqlStateOf(error));
+
+/** Bad data, a constraint, a transaction that has ended or failed, a conflict or deadlock, a lock timeout, and an error of PL/pgSQL. */
+const harmlessStates = /^(22|23|25P0[12]|40|55P03|P0)/;
+/** A connection error, a session that the server has ended, and an error without a SQLSTATE. */
+const disconnectedStates = /^(08|57P|$)/;
 
 /** Whether the server has refused a statement for a cause that spoils the connection, and has left the connection open. */
 export const spoilsOpenConnection = (error: unknown): boolean =>
-  spoilsConnection(error) && !/^(08|57P|$)/.test(sqlStateOf(error));
+  spoilsConnection(error) && !disconnectedStates.test(sqlStateOf(error));
 
 /** Lets the server end the session of a transaction, for clients that cannot close one connection. Never rejects. */
 export const endSession = async (run: (text: string) => PromiseLike<unknown>): Promise<void> => {

@@ -118,7 +118,7 @@ const lend = <Tx extends Executor>(tx: Tx): Loan<Tx> => {
     if (isClosed) throw ended();
   };
 
-  // An open stream occupies the connection until it is read to its end.
+  // An open stream occupies the connection until it is read to its end. So `close` ends the stream, and `free` then gives the connection back.
   async function* stream(chunks: AsyncGenerator, free: () => void): AsyncGenerator {
     check();
     endStream = () => void chunks.return(undefined).then(free, free);
@@ -181,7 +181,7 @@ const discard = (single: Executor): Promise<void> =>
         resolve();
       }
     };
-    // A string, for Kysely's log.
+    // The statement is a String object, so that it can carry these methods and Kysely can still log it as text.
     const text = Object.assign(new String('-- replace the connection'), { submit, handleError: () => resolve() });
     run(single, { text: text as unknown as string }).then(ignore, () => resolve());
   });

@@ -8,7 +8,7 @@ import { PgSession } from './pg-session.js';
 const commitStatement: Statement = { name: 'commit', text: 'commit' };
 const beginNext: Statement = { name: 'begin', text: 'begin' };
 
-/** A handler may have left a statement running, swallowed an error, or ended the transaction itself. */
+/** Whether COMMIT can share its round trip. It cannot if the handler left a statement running, swallowed an error, or ended the transaction. */
 export const canCombine = (client: PoolClient): boolean => {
   const session = PgSession.of(client);
   const isIntact = session?.status === 'T' && session.isAnswered && !session.hasRollback && !session.isRolledBack;
@@ -16,7 +16,10 @@ export const canCombine = (client: PoolClient): boolean => {
   return isIntact && PgPlans.of(client)?.isDirect !== undefined;
 };
 
-/** PostgreSQL reports statistics only while a connection is idle, and the pool retires only connections that return to it. */
+/**
+ * A connection returns to its pool after this many chained transactions, because PostgreSQL reports statistics only while a connection is idle,
+ * and the pool retires only connections that return to it.
+ */
 const maxChained = 32;
 
 /** A connection may skip the pool only if nobody waits for it, and no pooler or hook expects to see it between two transactions. */
@@ -83,7 +86,8 @@ const commitWith = async (
     return rows;
   } catch (error) {
     if (completed.includes('COMMIT')) return undefined;
-    if (!lastStep || completed.length >= before.length) throw error;
+    const hasLastStepFailed = lastStep !== undefined && completed.length < before.length;
+    if (!hasLastStepFailed) throw error;
     if (spoilsConnection(error)) session.close();
     throw lastStep.explain(error);
   } finally {

@@ -51,7 +51,10 @@ export class PgLoan<Tx extends object = Client> implements Loan<Tx>, ProxyHandle
     this.submitted?.forEach(interrupt);
   }
 
-  /** A statement that the handler has not awaited may still roll back. */
+  /**
+   * Whether the handler may have rolled back and begun another transaction. That is possible if it has sent a ROLLBACK, or if a statement that it
+   * did not await is still running.
+   */
   mayBeRestarted(): boolean {
     return this.session.hasRollback || !this.session.isAnswered;
   }
@@ -89,12 +92,18 @@ const refuseQuery = ([config, ...rest]: unknown[], client: Client): unknown => {
 
 /** An open cursor or stream occupies its connection, so that COMMIT or ROLLBACK would never be sent. */
 const interrupt = (statement: Submittable): void => {
+  // A query stream wraps a cursor. A COPY stream has only `destroy`, and a plain `Query` has neither method, because it ends by itself.
   const cursor = statement.cursor ?? statement;
   if (!cursor.close && !statement.destroy) return;
+
   statement.on?.('error', ignore);
-  // `pg` skips a waiting statement whose `submit` returns an error.
+  // If the statement has not been sent yet, `pg` skips it, because `submit` now returns an error.
   statement.submit = ended;
+
+  // A stream without a cursor is destroyed.
   if (!cursor.close) return void statement.destroy?.(ended());
+
+  // A cursor is closed, and refuses further reads.
   cursor.read = (_, callback) => failCall(ended(), callback);
   cursor.close(ignore);
 };

@@ -20,7 +20,7 @@ export const setLocally = (settings: Settings): string => {
 };
 
 // If a table was analyzed just after its queue had drained, sorting all due rows looks cheaper than reading the first ones in index order.
-// Event-sourced services do not share this setting, because theirs reach the application's queries too.
+// Event-sourced services do not share this setting, because their settings apply to the application's queries too.
 export const planForLargeTables: Statement = {
   name: 'plan-for-large-tables',
   text: setLocally([...settingsForKeptPlans, ['enable_sort', 'off']]),
@@ -70,7 +70,7 @@ const planners = new WeakMap<object, PgPlans>();
 
 /** Sends several statements in one round trip, and keeps the plans of named ones if the connection is direct. */
 export class PgPlans {
-  /** Undefined until the first answer has told. */
+  /** Whether the connection reaches PostgreSQL without a pooler. Undefined until `send` has checked that. */
   isDirect: boolean | undefined;
   /** Other software has replaced or refused a query, so the connection gets only ordinary queries from now on. */
   private isBypassed = false;
@@ -109,7 +109,8 @@ export class PgPlans {
    * replaced, the other statements follow one by one.
    */
   async send(client: Pick<Client, 'query'>, statement: Statement, before: readonly Statement[] = []): Promise<never[]> {
-    // In pipeline mode, a statement is sent before the answer to a DISCARD has arrived.
+    // The first frequent statement checks whether the connection is direct. A client in pipeline mode is never checked and keeps no plans,
+    // because it could use a plan before the answer to a DISCARD has arrived.
     const isCheckDue =
       this.isDirect === undefined && planKeyOf(statement) !== undefined && !('pipeline' in client && client.pipeline);
     const steps = [...before, ...(isCheckDue ? [readBackend] : []), statement];
@@ -140,6 +141,7 @@ export class PgPlans {
       results = [await client.query(shown.text, shown.values as unknown[])];
     }
     for (const [plan, text] of used) plan.text = text;
+    // If `write` was never called, a wrapper has replaced or refused the query object, and only `shown` has run.
     if (!progress.isWritten) {
       this.isBypassed = true;
       if (following.length > 0) return sendOneByOne(client, following);

@@ -62,7 +62,7 @@ export class PgSession {
     return !this.isSpoiled && !this.lost;
   }
 
-  /** `pg` reports an error at once. `status` is out of date until the rest of the answer has arrived. */
+  /** Whether every statement is fully answered. `pg` reports an error before that, while `status` is still out of date. */
   get isAnswered(): boolean {
     return (this.client as { readonly readyForQuery?: boolean }).readyForQuery === true;
   }
@@ -162,9 +162,10 @@ export class PgSession {
 
   /** Call this when a transaction has failed. Afterwards the connection is outside a transaction, or closed. Never rejects. */
   async recover(error: unknown): Promise<void> {
+    // The answer to BEGIN is the only one that can still be expected here.
     const hasBeginFailed = this.isWaiting;
     if ((hasBeginFailed && !this.isAnswered) || isReadOnly(error)) this.close();
-    // After a failed BEGIN, the statement shows whether the connection or a hook of the client was the cause.
+    // After a failed BEGIN, the ROLLBACK shows whether the connection or a hook of the client was the cause.
     if (hasBeginFailed || this.status !== 'I' || !this.isAnswered) await this.rollBack();
     if (this.isUsable) noteConnectionState(error, 'working');
     else if (this.lost) noteConnectionState(error, 'failed');
@@ -219,6 +220,7 @@ export const closeConnection = (client: unknown): void => {
  * connection emits one if the server ends it right after the login, which can be before the code that has asked the pool for it continues.
  */
 export const listenForErrors = (pool: Partial<Pool> | undefined): void => {
+  // Skips a pool that has these listeners already, and one that is missing or has no `listeners` method.
   if (pool?.listeners?.('error').includes(ignore) !== false) return;
   pool.on?.('error', ignore);
   pool.on?.('connect', (client) => client.on('error', ignore));

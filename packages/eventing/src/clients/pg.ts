@@ -23,7 +23,7 @@ export const fromPg = (pool: Pool): DatabaseClient<PoolClient> => {
       }
     },
     transaction(this: Partial<DatabaseClient<PoolClient>> | undefined, work, options) {
-      // A service may have replaced `queryIn`.
+      // Only this adapter's `queryIn` sends a deferred BEGIN, and a service may have replaced that method.
       const defersBegin = options?.startsWithQueryIn === true && this?.queryIn === queryIn;
       return transact(pool, work, { defersBegin, plan: {} });
     },
@@ -100,7 +100,7 @@ const beginWith = (session: PgSession, client: PoolClient, statement: Statement)
   return PgPlans.of(client)?.send(client, statement, [beginStatement]) ?? begin(session).then(() => send(client, statement));
 };
 
-/** Outside a transaction, the statement can have the planner's settings to itself. */
+/** Sends a statement outside a transaction. There, the planner settings that are sent with it affect no other statement. */
 const sendAlone = (client: PoolClient, statement: Statement): Promise<never[]> =>
   send(client, statement, PgPlans.of(client)?.isDirect ? [planForLargeTables] : []);
 

@@ -48,7 +48,7 @@ const savepoint = 'savepoint eventing_list';
 export const lendTransaction = <Tx extends Executor>(tx: Tx, onError: (error: unknown) => void): Loan<Tx> => {
   let isClosed = false;
   let mayBeRestarted = false;
-  /** Resolves when the last list has ended. Undefined while there is none. */
+  /** Resolves when the latest list, a call of `$transaction([…])`, has ended. Undefined while no list waits or runs. */
   let lastList: Promise<unknown> | undefined;
   const running = operations.get(tx) ?? new Set();
   operations.set(tx, running);

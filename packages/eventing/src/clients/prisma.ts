@@ -40,12 +40,14 @@ export const fromPrisma = <Tx extends Executor>(prisma: Client<Tx>): DatabaseCli
     }),
   queryIn: async (tx: (Tx & { $connect?: unknown }) | undefined, { text, values = [] }) => {
     const expected = 'the transaction that the callback of prisma.$transaction() receives';
+    // Only the client itself has `$connect`, so it was passed instead of a transaction.
     if (!tx?.$queryRawUnsafe || tx.$connect) throw new TransactionRequiredError(expected);
     // A list that the handler did not await may still roll back to its savepoint.
     if (isRunningOperations(tx)) await settleOperations(tx);
     try {
       return await tx.$queryRawUnsafe(text, ...values);
     } catch (error) {
+      // P2028 is Prisma's error for a transaction that has ended.
       if ((error as { code?: unknown }).code === 'P2028') throw new TransactionRequiredError(expected, { cause: error });
       if (spoilsOpenConnection(error)) spoiled.add(tx);
       throw error;

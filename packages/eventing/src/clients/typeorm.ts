@@ -127,12 +127,15 @@ class Transaction {
     const loan = new PgLoan(session);
     this.loan = loan;
     const isOwner = (): boolean => owner.getStore() === this;
+    // A handler may end its nested transactions. If it tries to end the outermost one, `insteadIfOutermost` runs instead of the method.
     const guard =
-      <Args extends unknown[]>(method: (...args: Args) => Promise<unknown>, atTop?: () => void) =>
+      <Args extends unknown[]>(method: (...args: Args) => Promise<unknown>, insteadIfOutermost?: () => void) =>
       (...args: Args): Promise<unknown> => {
         if (isOwner()) return method.apply(runner, args);
         if (this.isClosed) return refuse();
-        return atTop && runner.transactionDepth <= 1 ? Promise.resolve(atTop()) : method.apply(runner, args);
+        return insteadIfOutermost && runner.transactionDepth <= 1
+          ? Promise.resolve(insteadIfOutermost())
+          : method.apply(runner, args);
       };
     const reject = (): void => void (this.isRejected = this.isClosed = true);
     /* oxlint-disable typescript/unbound-method -- `guard` binds them */

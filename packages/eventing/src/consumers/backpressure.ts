@@ -85,9 +85,10 @@ export class Backpressure {
     // Only a claim clears `isBehind`, and polling triggers none while the table is empty.
     if (this.postponed.isBehind) options.events()?.expect();
     if (options.sharesWork) options.slots()?.shed(performance.now() - maxWaitForSlotMs);
-    const time = performance.now() - this.maxWaitMs;
-    const isLate = limiter?.waiting.some((tasks) => areEvents(tasks) && tasks.some(({ task }) => task.since < time)) === true;
-    if (isLate || options.slots()?.hasWaitedSince(time)) this.releaseWaiting(areEvents);
+    const cutoff = performance.now() - this.maxWaitMs;
+    const isLateInLimiter =
+      limiter?.waiting.some((tasks) => areEvents(tasks) && tasks.some(({ task }) => task.since < cutoff)) === true;
+    if (isLateInLimiter || options.slots()?.hasWaitedSince(cutoff)) this.releaseWaiting(areEvents);
   }
 
   /** Releases the messages that wait for a slot or for the rate limit. */

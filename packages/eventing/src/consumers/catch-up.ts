@@ -137,6 +137,7 @@ export class CatchUp {
     return async () => {
       const { waiting, consumers } = await this.readBrokerQueue();
       if (waiting === 0) firstEmptyAt ??= performance.now();
+      // A single consumer needs one poll for its deliveries to arrive. If the bus reports no consumers, there is nothing to wait for.
       const graceMs = consumers > 1 ? prefetchedElsewhereMs : consumers * pollMs;
       return firstEmptyAt !== undefined && performance.now() - firstEmptyAt >= graceMs;
     };

@@ -149,6 +149,7 @@ const inBatches = (options: TimersOptions, slowReaders: Map<string, QueueReader>
       return isFast.map((wasHandled) => (wasHandled ? outcomes.shift() : undefined) ?? release);
     },
     onSettled: (job, outcome) => {
+      // `job.due` is in microseconds, and `expect` takes milliseconds.
       if (outcome.type === 'release') slowReaders.get(typeOf(job.message))?.expect(job.due / 1_000);
       common.onSettled?.(job, outcome);
     },

@@ -123,7 +123,8 @@ export class HandlerList<Tx> {
       throw new UnreadableMessage('invalid', 'this run belongs to a schedule that does not exist');
     const event = decode ? decodeWith(decode, message, exchange ?? `${namespace}.events`) : decodeEnvelope({}, message.body);
     const { type, source } = event;
-    const owner = exchange === undefined || exchange === `${namespace}.events` ? reservedFor(type, namespace) : undefined;
+    const usesNamespaceExchange = exchange === undefined || exchange === `${namespace}.events`;
+    const owner = usesNamespaceExchange ? reservedFor(type, namespace) : undefined;
     if (owner && source !== `/${owner}`)
       throw new UnreadableMessage('invalid', `source: only /${owner} may publish ${type}, not ${source}`);
     if ((decode ?? exchange) && message.envelope) this.invoker.routingKeys.set(event, message.envelope.routingKey);
@@ -156,6 +157,7 @@ export class HandlerList<Tx> {
         if (!pending) break;
         const [handler] = pending;
         const checked = await this.invoker.prepare(event, handlers);
+        // Every handler has its record, so only the record of the whole event is missing.
         if (!handler) {
           await recordThroughOutage(inbox, attempt, event, [wholeEvent]);
           break;

@@ -26,7 +26,7 @@ export const defaults = {
   inboxMs: 30 * dayMs,
 };
 
-/** Each attempt uses up a start of a group's rate limit, so by default such a consumer has no immediate retries. */
+/** Each attempt counts against a group's rate limit, so by default a consumer with such a limit has no immediate retries. */
 export const policyOf = ({ retry, group }: HandlingOptions & Pick<ConsumerOptions, 'group'>): RetryPolicy => ({
   ...defaultRetryPolicy,
   immediateTries: retry?.attempts ?? (group?.rateLimit ? 1 : defaultRetryPolicy.immediateTries),
@@ -45,6 +45,7 @@ const groupBy: Check = (option, value) => (value === 'subject' ? undefined : che
 
 const group: Check = (option, value) => {
   onlyFields({ by: groupBy, concurrency: handlingChecks.concurrency, rateLimit: handlingChecks.rateLimit })(option, value);
+  // `onlyFields` skips missing fields, but `by` is required.
   groupBy(`${option}.by`, (value as GroupOptions).by);
 };
 

@@ -46,6 +46,7 @@ export class PauseSwitch implements Source {
   async refresh(): Promise<void> {
     const { database, consumer } = this.options;
     const ms = await this.withoutPolls(readPauseMs(database, consumer));
+    // While another statement runs, "not paused" may be outdated, because that statement may be storing a pause.
     if (this.statements === 0 || ms > 0) this.set(ms);
   }
 

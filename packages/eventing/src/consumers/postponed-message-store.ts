@@ -89,6 +89,7 @@ export class PostponedMessageStore {
     const { ms } = postponement;
     watchdog.begin();
     this.storing += 1;
+    // A message without a delay keeps its position, so later messages must queue behind it in the table.
     if (ms === 0 && !this.isBehind) this.fallBehind();
     try {
       const postponed = { message, postponement, position, event: this.read(message) };
@@ -102,6 +103,7 @@ export class PostponedMessageStore {
       return release;
     } finally {
       this.storing -= 1;
+      // The second call moves `behindUntil` past the time at which the message was stored.
       if (ms === 0) this.fallBehind();
       else events()?.expect(this.isBehind ? undefined : Date.now() + ms);
     }

@@ -36,6 +36,7 @@ interface Row {
   readonly maxDelayMs: number;
 }
 
+/** A delivery waits at most `maxWait` for its row. Once a change has been unwritten for `late`, the recorder is no longer up to date. */
 const milliseconds = { maxWait: 1_000, late: 3_000 };
 /** An error is dropped if it cannot be written in this time, because its event may have been erased meanwhile. That also limits the memory for errors. */
 const maxErrorAgeMs = 10_000;
@@ -63,7 +64,7 @@ export class RetryRecorder implements CopyListener {
     return this.isDrained ? this.unwritten.size === 0 : this.lagMs < milliseconds.late;
   }
 
-  /** Resolves when the row is written, or after a second. It does not wait at all while earlier rows are that late. */
+  /** Resolves when the row is written, or after a second. It does not wait at all while an earlier change has been unwritten for a second. */
   async onCopied(message: Message, copy: Copy): Promise<void> {
     const event = this.identify(message);
     if (!event) return;
@@ -122,6 +123,7 @@ export class RetryRecorder implements CopyListener {
   private async record(event: CloudEvent, row: Row | undefined, error?: RetryError): Promise<void> {
     const change = { source: indexKeyOf(event.source), id: indexKeyOf(event.id), row, error, at: performance.now() };
     const key = keyOf(change);
+    // Deleting first moves the event to the end of the map, which keeps the oldest change first.
     this.unwritten.delete(key);
     if (this.unwritten.size < maxUnwritten) this.unwritten.set(key, change);
     if (this.lagMs < milliseconds.maxWait) await this.flush();

@@ -166,7 +166,7 @@ export const sourcesOf = (
       table: orderedTable,
       process,
       wakesOn: ordered ? 'queue' : undefined,
-      // The next event of the subject is due now.
+      // Once an event is done, or a job had no message to handle, the next event of the subject may be due.
       onSettled: ({ message }, outcome) => {
         if (!message || outcome.type === 'done') expect(orderedTable);
       },

@@ -46,19 +46,25 @@ export class TimerRunner<Tx> {
         const ids = new Set(timers.map(({ id }) => id));
         const found = events.filter(({ id }) => ids.has(id));
         await transaction.call((tx) => {
+          // The guard fires a timer only when the handler sets or cancels that timer's own key, so even a repeating timer loses its row.
           const guard = this.guardOf(timers, () => tx, { keepsRow: false });
           return handle(found, tx, guard);
         });
         await withRole(transaction, first.role, async ({ tx }) => {
-          // The row of a timer that repeats stays for its next run.
+          // After the handler, the row of a repeating timer stays for its next run, and the other rows are deleted.
           const fired = timers.map((timer) => ({ ...timer, keepsRow: Number(timer.repeats) === 1, mayBeReplaced: true }));
           if (!(await fireTimers(client, tx, table, fired))) throw new TimerGone();
         });
       });
     } catch (error) {
-      // A cancellation is not a failure. For a batch, rethrow so that it is split and its other timers are handled.
-      const [only, other] = attempt.events;
-      if (!(error instanceof TimerGone) || !only || other || (await this.find(timerOf(only)))) throw error;
+      if (!(error instanceof TimerGone)) throw error;
+      const [event, secondEvent] = attempt.events;
+      const isSingleTimer = event !== undefined && secondEvent === undefined;
+      // The error makes the caller split a batch, so that its other timers are handled.
+      if (!isSingleTimer) throw error;
+      const stillExists = (await this.find(timerOf(event))) !== undefined;
+      if (stillExists) throw error;
+      // The timer was cancelled or replaced, which is not a failure.
       return undefined;
     }
   }
@@ -74,6 +80,7 @@ export class TimerRunner<Tx> {
     const timer = event && (await this.find(timerOf(event)));
     if (!timer) return undefined;
     let ownTx: Tx | undefined;
+    // The handler may still run after its transaction has committed. The row stays, so that a timer which replaces it waits until then.
     const guard = this.guardOf([timer], () => ownTx, { keepsRow: true });
     return handle(guard, (tx) => {
       ownTx = tx;
@@ -89,6 +96,7 @@ export class TimerRunner<Tx> {
   /**
    * If somebody else has replaced or cancelled a running timer, its handler must not set or cancel that key, because that would
    * undo their change. So before such a call, the guard records the timer as fired, which fails if the timer has changed.
+   * The guard resolves with whether the call may proceed.
    */
   private guardOf(
     timers: readonly RunningTimer[],
@@ -101,9 +109,11 @@ export class TimerRunner<Tx> {
     return async (tx, key) => {
       const timer = timers.find((one) => one.key === key);
       const own = ownTx();
+      // There is nothing to guard if the call is for another key, or is made outside the handler's own transaction.
       if (!timer || own === undefined) return true;
       // A nested transaction is another object with the same id. The handler's own transaction may have ended by now.
-      if (tx !== own && (await idOf(tx)) !== (await idOf(own).catch(() => undefined))) return true;
+      const isOtherTransaction = tx !== own && (await idOf(tx)) !== (await idOf(own).catch(() => undefined));
+      if (isOtherTransaction) return true;
       await lockTimerKey(client, tx, service, key);
       return fireTimers(client, tx, table, [{ ...timer, keepsRow, mayBeReplaced: false }]);
     };

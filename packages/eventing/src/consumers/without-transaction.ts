@@ -42,6 +42,7 @@ export const findPendingHandlers = async <Tx>(
   const wanted = [wholeEvent, ...handlers.flatMap(({ own, rank, positions }) => (rank === 0 ? [own, ...positions] : own))];
   const found = await inbox.perHandler.findRecords({ event, suffixes: wanted });
   if (found.includes(wholeEvent)) return undefined;
+  // Each record by position stands for one handler of its pattern, so n such records cover the ranks below n.
   const open = handlers.filter(
     ({ own, rank, positions }) => !found.includes(own) && positions.filter((suffix) => found.includes(suffix)).length <= rank,
   );

@@ -21,13 +21,14 @@ interface Rule {
   /** Returns undefined for a value that is not valid. */
   readonly read: (value: unknown) => string | undefined;
   readonly expected: string;
-  /** Absent for a required attribute. */
+  /** Absent for a required attribute. `allowed`: it may be missing. `or empty`: it may also be an empty string, which counts as missing. */
   readonly missing?: 'allowed' | 'or empty';
 }
 
 // Two attributes and the name of a consumer fit in an index entry of PostgreSQL. The type is the routing key, which AMQP limits.
 const maxBytes = { attribute: 1_024, type: 255 };
 
+/** Returns the value if it fits. A UTF-16 unit takes at most 3 bytes in UTF-8, so short values need not be measured. */
 const within = (value: string, bytes: number): string | undefined =>
   value.length * 3 <= bytes || Buffer.byteLength(value) <= bytes ? value : undefined;
 
@@ -57,6 +58,7 @@ const readTime = (value: unknown): string | undefined => {
   // `Date` has no leap seconds.
   const time = `${day}T${minute}:${second.startsWith('60') ? '59.999' : second}${hours ? `${hours}:${minutes}` : 'Z'}`;
   if (!day || Number.isNaN(Date.parse(time))) return undefined;
+  // `Date` reads February 30 as a day in March. Such a time is returned as `Date` has read it.
   const overflows = new Date(`${day}T${minute}Z`).getUTCDate() !== Number(day.slice(-2));
   return overflows ? new Date(time).toISOString() : time;
 };

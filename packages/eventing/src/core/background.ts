@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
+/** The bounds of the pauses. After a run that has lasted for `calm`, `keepRunning` begins again with the `first` pause. */
 const milliseconds = { first: 100, longest: 5_000, calm: 10_000 };
 
 /**

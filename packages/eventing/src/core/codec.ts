@@ -30,8 +30,9 @@ export const encodeEvent = (event: CloudEvent): Buffer => Buffer.from(JSON.strin
  */
 export const decodeEnvelope = (catalog: Catalog, body: Uint8Array): CloudEvent => {
   const json = withoutNulls(parseJson(body));
-  if (body.length > maxNesting && isNestedTooDeep(json))
-    throw new UnreadableMessage('invalid', `nested deeper than ${maxNesting} levels`);
+  // Each level of nesting takes at least one byte, so a short body need not be searched.
+  const mayBeTooDeep = body.length > maxNesting;
+  if (mayBeTooDeep && isNestedTooDeep(json)) throw new UnreadableMessage('invalid', `nested deeper than ${maxNesting} levels`);
   const faults = readAttributes(json);
   if (faults.length > 0) throw new UnreadableMessage('invalid', `not a CloudEvent: ${faults.join('; ')}`);
   const event = json as Pick<CloudEvent, 'specversion' | 'id' | 'type' | 'source'> & Partial<CloudEvent>;
@@ -124,6 +125,7 @@ export const roundedNumbersIn = (body: Uint8Array): readonly string[] => {
   if (!hasLongDigits(body)) return [];
   const rounded = [];
   const withoutEscapes = Buffer.from(body).toString('latin1').replaceAll(/\\./g, '');
+  // Strings are matched too, so that the digits inside them are not taken for numbers.
   for (const [token] of withoutEscapes.matchAll(/"[^"]*"|-?\d[\d.e+-]*/gi)) {
     if (token.length < unsafeDigits || !/^-?\d+$/.test(token) || String(Number(token)) === token) continue;
     if (rounded.push(token.length > 80 ? `${token.slice(0, 80)}…` : token) === maxReported) break;
@@ -133,7 +135,10 @@ export const roundedNumbersIn = (body: Uint8Array): readonly string[] => {
 
 const isDigit = (byte = 0): boolean => byte >= 0x30 && byte <= 0x39;
 
-/** Looks backwards from every 16th byte, so it skips most of the body. */
+/**
+ * Whether the body has 16 digits in a row. It counts digits backwards from the first position at which such a run could end. When it meets another
+ * byte, the next run can end 16 bytes after that byte at the earliest, so most of the body is skipped.
+ */
 const hasLongDigits = (body: Uint8Array): boolean => {
   for (let end = unsafeDigits - 1; end < body.length;) {
     let digits = 0;

@@ -283,7 +283,7 @@ export class BookkeepingFailed extends Error {
 /** Whether the server works, and has answered a statement with an error. */
 export const isRefusal = (error: unknown): boolean => sqlStateOf(error) !== '' && !isConnectionError(error);
 
-/** For a statement that records a handler's success outside a transaction. Waiting would end an outage, but may never end a refusal. */
+/** For a statement that records a handler's success outside a transaction. An outage or a lock ends by itself, but another refusal may not. */
 export const throwUnrecorded = (error: unknown): never => {
   throw isRefusal(error) && !isLocked(error) ? new BookkeepingFailed(error) : asOutage(error);
 };

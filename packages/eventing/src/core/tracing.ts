@@ -46,6 +46,7 @@ const newTrace = (): string => `00-${randomBytes(16).toString('hex')}-${randomBy
 
 const traceparentOf = (span: OpenTelemetry.Span): string => {
   const { traceId, spanId, traceFlags } = span.spanContext();
+  // The lowest bit of the flags says whether the trace is sampled.
   return `00-${traceId}-${spanId}-0${traceFlags & 1}`;
 };
 

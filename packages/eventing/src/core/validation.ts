@@ -149,11 +149,13 @@ const withinLimits = (field: string) => {
   let minBytes = 0;
   return function (this: unknown, key: string, value: unknown): unknown {
     if (typeof value === 'bigint') throw new TypeError(`"${key}" is a BigInt; pass it as text`);
+    // A lower bound of the size: an element needs a character and a comma, and a field needs its name in quotes, unless JSON omits it.
     if (Array.isArray(this)) minBytes += 2;
     else if (value !== undefined && typeof value !== 'function' && typeof value !== 'symbol') minBytes += key.length + 2;
     if (typeof value === 'string') minBytes += value.length;
     if (minBytes > maxBytes) throw tooLarge(field);
     if (typeof value !== 'object' || value === null) return value;
+    // The replacer is not told when an object ends, so this drops the ended ones. What remains is the path to `value`.
     while (parents.length > 0 && parents.at(-1) !== this) parents.pop();
     // The envelope is one more level.
     if (parents.push(value) >= maxNesting) throw new InvalidValue(`${field}: is nested too deeply`);

@@ -60,7 +60,9 @@ export class AttemptRunner {
     const permit = delivery.permit ?? (limiter && (await this.waitForPermit(limiter, tasks, handlerCalls)));
     delivery.permit = undefined;
     if (mustYieldToSuspects(first)) await this.waitForSuspects(first.task);
-    if (this.inFlight.isOver(first.task) || (limiter && !permit) || mustYieldToSuspects(first)) {
+    const lacksPermit = limiter && !permit;
+    // The wait for suspects has a time limit, so they may still be running.
+    if (this.inFlight.isOver(first.task) || lacksPermit || mustYieldToSuspects(first)) {
       permit?.close();
       return { type: 'not-started' };
     }
@@ -85,8 +87,8 @@ export class AttemptRunner {
   }
 
   /**
-   * Resolves with true when it is time to repeat the step that failed. It resolves with false if the step keeps failing while other work
-   * succeeds, because the message should then free its slot.
+   * Pauses before a failed step is repeated, unless the task is over. Resolves with false if the step keeps failing while other work succeeds,
+   * because the message should then free its slot. Otherwise it resolves with true.
    */
   async waitForDatabase(outage: Outage, error: unknown, task: Task): Promise<boolean> {
     if (this.inFlight.isOver(task)) return true;
@@ -175,7 +177,7 @@ export class AttemptRunner {
     if (isLocked(error)) return { type: 'locked', error };
     const outage = this.trackOutage(delivery, began);
     if (isOutage(error) && !isLostBatch(error, attempt)) await outage.recordFailure(error);
-    if (await this.isOutage(error, attempt, outage)) return { type: 'outage', error };
+    if (await this.isCausedByOutage(error, attempt, outage)) return { type: 'outage', error };
     if (error instanceof BookkeepingFailed && isInGracePeriod(this.options.policy, failuresOf(delivery.first)))
       return { type: 'unrecorded', error };
     if (isPermanent) return { type: 'failed-permanently', error };
@@ -221,10 +223,11 @@ export class AttemptRunner {
   }
 
   /** Whether an attempt failed because the database was unavailable, and not through its own fault. */
-  private async isOutage(error: unknown, attempt: Attempt, outage: Outage): Promise<boolean> {
+  private async isCausedByOutage(error: unknown, attempt: Attempt, outage: Outage): Promise<boolean> {
     if (isLostBatch(error, attempt)) return (await this.options.watchdog?.canWork()) !== true;
     if (isOutage(error)) return !outage.isCausedBySlowHandler;
     if (attempt.hasFailedByItself || attempt.events.length > 1 || permanentReason(error)) return false;
+    // A handler can hide an outage behind an error of its own, so the watchdog probes the database.
     return (await this.options.watchdog?.canWork()) === false;
   }
 

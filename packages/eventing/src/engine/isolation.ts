@@ -25,6 +25,7 @@ const periodOf = ({ count }: Suspect): number => Math.min(2_000 * 4 ** (count - 
 const suspects: Suspect[] = [];
 /** The number of attempts that are running in this process. */
 let running = 0;
+/** When the last period of holding back other work ended. */
 let endedAt = -Infinity;
 let onQuiet: (() => void) | undefined;
 /** Present while other work is held back, which lasts until all suspects have had their turn. */
@@ -76,11 +77,13 @@ const runSuspects = async (): Promise<void> => {
   for (let suspect = firstSuspect(); suspect; suspect = firstSuspect()) {
     const ms = periodOf(suspect);
     if (running > 0) await withDeadline(new Promise<void>((resolve) => (onQuiet = resolve)), quietMs, () => undefined);
+    // `giveUp` may have removed the suspect during the wait.
     if (!suspects.includes(suspect)) continue;
     suspects.splice(suspects.indexOf(suspect), 1);
     const isAlone = running === 0;
     const ended = suspect.run(isAlone).then(() => true);
-    if (isAlone && !(await withDeadline(ended, ms, () => false))) await suspect.endAlone();
+    const hasOutlastedPeriod = isAlone && !(await withDeadline(ended, ms, () => false));
+    if (hasOutlastedPeriod) await suspect.endAlone();
   }
   holding = undefined;
   endedAt = performance.now();
