@@ -84,7 +84,7 @@ export const paymentSettings = z
     STRIPE_PAYMENT_METHODS: stripeMethodsSetting.prefault('card'),
     STRIPE_API_URL: stripeUrl,
     CARD_ENTRY: shopSettings.shape.CARD_ENTRY,
-    // The gateway checks it. A host application may use this name for something else.
+    // The API gateway validates this URL. Here an invalid one is ignored, because a host application may use the name for something else.
     PUBLIC_URL: z
       .string()
       .transform((url) => (URL.canParse(url) ? new URL(url).origin : undefined))

@@ -78,6 +78,7 @@ export class PlaceOrder {
     const at = this.clock.now().toISOString();
     return this.orders.start(id, (order) => {
       if (order) expectSameOrder(order, placement);
+      // The default repository also adds approval holds, for subclasses that pass no approvers, but only those that these events lack.
       return decide({ type: 'place', placement, approvers: this.approvers.names, actor: request.userId, at }, order);
     });
   }

@@ -100,6 +100,7 @@ const remove = (command: Origin & Refund, lines: LineQuantity[], order: Order): 
   const data = { ...basicsOf(order), number, lines, ...outcomeOf(lines, command, order) };
   const event = { type: 'order.items-cancelled', time: command.at, actor: command.actor, data } as const;
   const hasArrived = order.parcels?.every(({ deliveredAt }) => deliveredAt !== null) ?? false;
+  // If every parcel has arrived and these were the last unsent goods, the order is now delivered.
   const isDone = hasArrived && !isPartlySent({ ...order, ...afterItemsCancelled(event, order) });
   return isDone ? [event, delivered(command, order)] : [event];
 };

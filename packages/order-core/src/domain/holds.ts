@@ -57,7 +57,8 @@ export const followDispute = (
   const knownVersion = known?.paymentVersion ?? -1;
   // Events without a sequence all have version 0, so the end of an open dispute counts even at the same version.
   const closes = type === 'release' && known?.isOpen;
-  if (paymentVersion < knownVersion || (paymentVersion === knownVersion && !closes)) return [];
+  const isLateOrRepeated = paymentVersion < knownVersion || (paymentVersion === knownVersion && !closes);
+  if (isLateOrRepeated) return [];
   if (type === 'hold') return [held(origin, dispute, order)];
   const staysHeld = holds.some((hold) => hold.isOpen && hold !== known);
   return [released(origin, dispute, order, staysHeld)];
@@ -92,7 +93,7 @@ export interface Release {
 }
 
 export const releaseByAdmin = ({ approvals = false, ...origin }: Origin & Release, order: Order): readonly OrderEvent[] => {
-  // A repeated release may find the order sent.
+  // Only a cancelled order is refused, because a repeated release may find the order sent.
   if (order.status === 'cancelled') expectChangeable(order);
   if (holdReasonOf(order) === 'dispute')
     throw new DomainError(
@@ -100,6 +101,7 @@ export const releaseByAdmin = ({ approvals = false, ...origin }: Origin & Releas
       'payment_disputed',
       'The payment is disputed. Wait for the end of the dispute, or cancel the order.',
     );
+  // An admin never ends the hold of a withdrawn payment, and ends pending approvals only on request.
   const events = endHolds(origin, ({ kind }) => kind !== 'payment' && (approvals || kind !== 'approval'), order);
   if (events.length === 0 && isHeldUntilPaid(order))
     throw new DomainError(

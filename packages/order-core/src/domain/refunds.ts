@@ -77,7 +77,7 @@ export const outcomeOf = (pieces: Lines, { refund = null, isPaid, isCovered = fa
   };
 };
 
-/** An order needs `kept` only once its refunds no longer tell what is left. */
+/** What an order stores as `kept` after an event. It stores nothing as long as the charge less all refunds gives the same amount. */
 export const keptAfter = ({ kept, refund }: Outcome, order: Order): Pick<Order, 'kept'> => {
   const { currency } = order;
   const afterRefund = Math.max(0, keptOf(order) - parseMoney(refund, currency).minor);
@@ -179,9 +179,9 @@ export const leavesNoGoods = (pieces: Lines, order: Order): boolean => {
   const lines = linesOf(order);
   const piecesOf = tally(pieces);
   const hasGoods = lines.some(({ kind }) => kind === 'goods');
+  const isIgnored = (kind: Line['kind']): boolean => (hasGoods ? kind !== 'goods' : kind === 'discount');
   return lines.every(
-    ({ kind, quantity, cancelled, returned }, index) =>
-      (hasGoods ? kind !== 'goods' : kind === 'discount') || cancelled + returned + piecesOf(index) === quantity,
+    ({ kind, quantity, cancelled, returned }, index) => isIgnored(kind) || cancelled + returned + piecesOf(index) === quantity,
   );
 };
 

@@ -30,7 +30,7 @@ interface WithShipment {
   readonly shipment?: Shipment | undefined;
 }
 
-/** Sends the whole order, or updates the tracking data of a sent one. Timers use it too, so only `expectPossible` refuses. */
+/** Sends the whole order, or updates the tracking data of a sent one. It never throws, because timers use it too; see `expectPossible`. */
 export const send = (command: Origin & WithShipment, order: Order): readonly OrderEvent[] => {
   if (order.status === 'confirmed') return isOnHold(order) ? [] : [sent(command, order)];
   return isPartlySent(order) ? [] : replaceShipment(command, order);

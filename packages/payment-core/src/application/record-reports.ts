@@ -21,8 +21,10 @@ export interface RecordedReports {
 }
 
 /**
- * Records the refunds and disputes that the gateway has. Moves no money. A charge that is found later may have some already: call this in the
- * transaction that records the charge, so that its order is not sent.
+ * Records the refunds and disputes that the gateway has. Moves no money.
+ *
+ * A charge that we learn of late, as after a lost webhook, may already be refunded or disputed. So call this in the transaction that records
+ * the charge, or the order could be sent before its refund or dispute is known.
  */
 export class RecordReports {
   constructor(

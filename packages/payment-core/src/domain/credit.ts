@@ -53,6 +53,7 @@ export const decideCredit = (command: CreditCommand, credit: Credit): readonly C
     { type: 'credit.used', ...metadata, data: { orderId, amount, currency, ...carryOver(events, debts) } },
   ];
   if (command.type === 'use') return !debt && isWithin(command.limit, command.charge, debts) ? used(command.charge) : [];
+  // Nothing is restored while the order still has a debt, so a repeat changes nothing.
   if (command.type === 'restore') return debt?.owed.minor ? [] : used(command);
   const { refundId, amount, currency } = command;
   if (!debt?.owed.minor || debt.refundIds.includes(refundId)) return [];

@@ -90,7 +90,7 @@ const cancel = (
 
 const expire = (payment: PaymentState, metadata: EventMetadata): readonly PaymentEvent[] => {
   if (payment?.status !== 'pending' || payment.withdrawal) return [];
-  // A charge may still succeed, and a payment page may be paid already. If not, the payment expires after them.
+  // A charge may still succeed, and a payment page may be paid already. If neither pays, its end makes the expiry due again.
   if (openAttempt(payment) || payment.checkout) return [];
   return [voided(payment, 'payment_expired', metadata)];
 };

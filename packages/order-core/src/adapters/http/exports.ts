@@ -11,7 +11,7 @@ import { signedPriceOf } from '../../domain/pricing.js';
 
 type Column = (order: Order, payment: PaymentSummary | undefined) => Cell;
 
-/** An order on credit is `confirmed` before it is paid, so the status of its payment does not tell. */
+/** An order on credit is `confirmed` before it is paid, so the status of its payment does not show whether its invoice is open. */
 const unpaidInvoiceOf: Column = ({ status, amount, discount, currency }, payment) => {
   const isOpen = payment?.onCredit && status !== 'cancelled';
   const minor = isOpen ? parseMoney(amount, currency).minor - parseMoney(discount, currency).minor : 0;

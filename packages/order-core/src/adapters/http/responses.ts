@@ -34,7 +34,7 @@ const seesNotes = (ctx: Context): boolean =>
 /** Sets the headers for caching, and returns the body. */
 const respondWith = (ctx: Context, order: Order, payment: PaymentSummary | undefined, hasNote: boolean | null): OrderResponse => {
   // The ETag is the order's version, so that it can be used in If-Match. A refund or a note does not change that version, so a client's copy
-  // may be outdated although its tag matches. Without If-None-Match, the answer is never 304.
+  // may be outdated although its tag matches. Removing If-None-Match from the request prevents a 304.
   if (hasNote === true || payment?.hasOwnChanges) delete ctx.req.headers['if-none-match'];
   // An erasure does not change the version either. With the same tag, clients would keep their copy of the personal data.
   ctx.set('ETag', isPseudonym(order.userId) ? `"${order.version}-${order.userId}"` : `"${order.version}"`);
@@ -42,6 +42,7 @@ const respondWith = (ctx: Context, order: Order, payment: PaymentSummary | undef
 };
 
 const entityTags = /(W\/)?"([!#-~\u{80}-\u{ff}]*)"/gu;
+/** A tag as `respondWith` writes it: the version, followed by the pseudonym if the customer was erased. */
 const version = /^[1-9]\d{0,8}(?:$|-erased-)/;
 
 /**

@@ -25,6 +25,7 @@ import { LargeOrderPace } from './large-orders.js';
 import { LiveUpdates } from './live/live-updates.js';
 import { orderResponses, versionsIn } from './responses.js';
 
+// The contracts define the method, path, schemas and roles of each operation. `mount` gives each one the handler with the same name.
 const operations = { ...orderOperations, ...backOfficeOperations, ...parcelOperations, ...orderPolicyOperations };
 
 export const orderRoutes = (get: Resolve) => {
@@ -44,8 +45,9 @@ export const orderRoutes = (get: Resolve) => {
   const { answer, answerNew, answerList } = orderResponses(payments, get(Notes));
   return mount(operations, {
     placeOrder: async ({ body, user, ctx }) => {
-      if (body.customer || shopRules.placement === 'storefront' || hasRole(ctx, 'warehouse'))
-        requireAnyRole(ctx, 'storefront', 'admin');
+      const needsStorefrontOrAdmin = Boolean(body.customer) || shopRules.placement === 'storefront';
+      if (needsStorefrontOrAdmin) requireAnyRole(ctx, 'storefront', 'admin');
+      else refuseWarehouseOnly(ctx);
       if (!body.customer && hasRole(ctx, 'storefront')) throw invalidField('customer', 'is required from the storefront');
       await pace.takeTurn(body.customer?.id ?? user.userId, 'place', [body]);
       const userProfile = { name: user.name, email: user.email };
@@ -91,7 +93,7 @@ export const orderRoutes = (get: Resolve) => {
       const { data } = await readOrders.history(requestedOrder(request), isAdmin(request.ctx));
       // The warehouse may not read payments and vouchers.
       const readsAll = !hasRole(request.ctx, 'warehouse') || hasRole(request.ctx, 'storefront', 'admin');
-      // Only the payment service has the notes of refunds. The gateway adds them, and removes this field.
+      // Only the payment service has the notes of refunds. The gateway adds them, and removes the field `unavailable`.
       const lacksNotes = isAdmin(request.ctx) && data.some(({ type }) => type === 'payment.confirmed');
       return {
         data: data.filter(({ type }) => readsAll || type.startsWith('order.')),
@@ -100,7 +102,7 @@ export const orderRoutes = (get: Resolve) => {
     },
 
     cancelOrder: async ({ params, user, ctx }) => {
-      if (hasRole(ctx, 'warehouse')) requireAnyRole(ctx, 'storefront', 'admin');
+      refuseWarehouseOnly(ctx);
       const rights = { isAdmin: isAdmin(ctx), isStorefront: hasRole(ctx, 'storefront') };
       return answer(ctx, await cancelOrder.execute({ ...conditional({ params, user, ctx }), ...rights }));
     },
@@ -154,6 +156,11 @@ export const orderRoutes = (get: Resolve) => {
 };
 
 type RouteRequest = Pick<OperationRequest, 'user' | 'ctx'> & { readonly params: { readonly id: string } };
+
+/** Refuses a caller with the role `warehouse`, unless that caller is also the storefront or an admin. Customers pass. */
+const refuseWarehouseOnly = (ctx: OperationRequest['ctx']): void => {
+  if (hasRole(ctx, 'warehouse')) requireAnyRole(ctx, 'storefront', 'admin');
+};
 
 const commandOf = ({ params, user }: RouteRequest): OrderRequest => ({ orderId: params.id, requestedBy: user.userId });
 

@@ -1,6 +1,6 @@
-// Programs written for earlier releases get, subclass and replace the classes that the package exports. This file binds those classes in place
-// of the plain ones that the module lists. The subclasses and wrappers only supply what such a program leaves out, so they change nothing for
-// a shop that replaces nothing.
+// Programs written for earlier releases get, subclass and replace the released classes, which are those that the package exports. This file
+// binds them in place of the plain classes that the module lists. The subclasses and wrappers only supply what such a program leaves out, so
+// they change nothing for a shop that replaces nothing.
 import { PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
 import { Clock } from '@ordermill/kernel';
 import { ReplacedBindings, type Resolve, type ServiceModule, type Token, type Wiring } from '@ordermill/service-kit';
@@ -21,15 +21,15 @@ import { checkSafeguards } from './safeguards.js';
 export const withReleasedClasses = <Settings>(module: ServiceModule<Settings>): ServiceModule<Settings> => ({
   ...module,
   wire: (wiring, settings) => {
-    module.wire({ use: useExported(wiring), provide: provideWrapped(wiring), value: wiring.value }, settings);
+    module.wire({ use: useReleased(wiring), provide: provideWrapped(wiring), value: wiring.value }, settings);
   },
   adapters: (get) => {
     checkSafeguards(get);
-    return module.adapters(getExported(get));
+    return module.adapters(getReleased(get));
   },
 });
 
-const exportedSubclasses = new Map<Token<unknown>, Token<unknown>>([
+const releasedSubclasses = new Map<Token<unknown>, Token<unknown>>([
   [PlainPlaceOrder, PlaceOrder],
   [PlainCancelOrder, CancelOrder],
   [PlainManageOrder, ManageOrder],
@@ -37,10 +37,10 @@ const exportedSubclasses = new Map<Token<unknown>, Token<unknown>>([
   [PlainLiveUpdates, LiveUpdates],
 ]);
 
-const toExported = <Class extends Token<unknown>>(type: Class): Class => (exportedSubclasses.get(type) ?? type) as Class;
+const toReleased = <Class extends Token<unknown>>(type: Class): Class => (releasedSubclasses.get(type) ?? type) as Class;
 
-/** Wherever the module names a plain class, its exported subclass is bound or injected. Two subclasses have constructors of their own. */
-const useExported =
+/** Wherever the module names a plain class, its released subclass is bound or injected. Two subclasses have constructors of their own. */
+const useReleased =
   ({ use }: Wiring): Wiring['use'] =>
   (type, ...tokens) => {
     switch (type as Token<unknown>) {
@@ -52,38 +52,38 @@ const useExported =
         use(LiveUpdates, PostgresUnitOfWork);
         break;
       default:
-        use(toExported(type), ...(tokens.map(toExported) as typeof tokens));
+        use(toReleased(type), ...(tokens.map(toReleased) as typeof tokens));
     }
   };
 
-/** Three ports get a wrapper around their adapter, which is then bound under its own class. */
+/** Three ports are bound to a wrapper. The adapter that the module names is bound under its own class, and injected into that wrapper. */
 const provideWrapped =
   ({ use, provide }: Wiring): Wiring['provide'] =>
   (port, adapter, ...tokens) => {
     // The compiler has checked the module's line already, but does not learn from a `case` which port it is for.
-    const wrapped = adapter as unknown as new (...parameters: unknown[]) => OrderRepository & Timeline & TimelineRecorder;
+    const innerAdapter = adapter as unknown as new (...parameters: unknown[]) => OrderRepository & Timeline & TimelineRecorder;
     switch (port as Token<unknown>) {
       // A team may construct a use case on `get(OrderRepository)` without binding anything, so every shop needs the safeguards.
       case OrderRepository:
-        use(wrapped, ...tokens);
-        provide(OrderRepository, WithSafeguards, wrapped, ShopRules, Approvers, PaymentSummaries, GuardedOrderPolicy);
+        use(innerAdapter, ...tokens);
+        provide(OrderRepository, WithSafeguards, innerAdapter, ShopRules, Approvers, PaymentSummaries, GuardedOrderPolicy);
         break;
       case Timeline:
-        use(wrapped, ...tokens);
-        provide(Timeline, ForwardedTimeline, wrapped);
+        use(innerAdapter, ...tokens);
+        provide(Timeline, ForwardedTimeline, innerAdapter);
         break;
-      // This port shares the adapter of `Timeline`.
+      // The module names the same adapter for `Timeline`, so the case above binds it, and it needs no second `use`.
       case TimelineRecorder:
-        provide(TimelineRecorder, ForwardedTimeline, wrapped);
+        provide(TimelineRecorder, ForwardedTimeline, innerAdapter);
         break;
       default:
-        provide(port, adapter, ...(tokens.map(toExported) as typeof tokens));
+        provide(port, adapter, ...(tokens.map(toReleased) as typeof tokens));
     }
   };
 
-/** The routes ask for the plain classes, but a team replaces the exported ones. */
-const getExported = (get: Resolve): Resolve => {
-  const replaced: ReplacedBindings = { has: (token) => get(ReplacedBindings).has(toExported(token)) };
+/** The routes ask for the plain classes, but a team replaces the released ones. */
+const getReleased = (get: Resolve): Resolve => {
+  const replaced: ReplacedBindings = { has: (token) => get(ReplacedBindings).has(toReleased(token)) };
   return <Instance>(token: Token<Instance>): Instance =>
-    (token as Token<unknown>) === ReplacedBindings ? (replaced as Instance) : get(toExported(token));
+    (token as Token<unknown>) === ReplacedBindings ? (replaced as Instance) : get(toReleased(token));
 };

@@ -14,7 +14,7 @@ import type { AdvanceOrder } from './advance-order.js';
 /**
  * A repository that has these adds the approvals to every new order itself, and the exported use cases take from here what their
  * constructors were not given. So a subclass that was written before a setting existed cannot turn that setting off by leaving out an
- * optional argument.
+ * optional argument. Only `policy` does more than fill a gap: it wins over a policy that a constructor was given.
  */
 export interface Safeguards {
   readonly approvers?: Approvers | undefined;
@@ -49,9 +49,14 @@ class MissingPayments implements PaymentSummaries {
 /** A subclass that overrides every method may pass no repository at all. */
 const safeguardsOf = (orders: OrderRepository | undefined): Safeguards => orders?.safeguards ?? {};
 
-/** For a `PlaceOrder` that was given no approvers. It needs none if its repository adds the approvals. */
-const defaultApprovers = (orders: OrderRepository): Approvers =>
-  safeguardsOf(orders).approvers ? { names: [] } : new MissingApprovers();
+/**
+ * For a `PlaceOrder` that was given no approvers, and so adds no approvals itself. That is safe if its repository adds them. Otherwise they
+ * would be lost, and `MissingApprovers` marks the instance, so that `keepsSafeguards` reports it at the start.
+ */
+const defaultApprovers = (orders: OrderRepository): Approvers => {
+  const repositoryAddsApprovals = Boolean(safeguardsOf(orders).approvers);
+  return repositoryAddsApprovals ? { names: [] } : new MissingApprovers();
+};
 
 /** A subclass or a repository may set its policy after the constructor has run. */
 const lookUpOnEachCall = (findPolicy: () => OrderPolicy | undefined): OrderPolicy => ({

@@ -41,12 +41,12 @@ export class PostgresPaymentRepository
     return this.transactions.run(async (transaction) => {
       const stream = await this.transactions.stream(transaction, `${paymentStreams.category}-${orderId}`);
       if (stream.events.some(({ type }) => decisions.has(type))) await this.transactions.refresh(stream);
-      let decided: readonly PaymentEvent[] = [];
+      let newEvents: readonly PaymentEvent[] = [];
       const payment = await super.change(orderId, (state) => {
-        decided = decide(state);
-        return decided;
+        newEvents = decide(state);
+        return newEvents;
       });
-      const failures = payment ? announceFailures(payment, decided) : [];
+      const failures = payment ? announceFailures(payment, newEvents) : [];
       if (failures.length > 0) {
         const failureStream = await this.transactions.stream(transaction, `${failureCategory}-${orderId}`);
         this.transactions.append(transaction, failureStream, orderId, failures);

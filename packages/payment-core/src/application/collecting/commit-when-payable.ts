@@ -45,6 +45,7 @@ export const commitWhenPayable = async (
   }
 };
 
+/** How long to retry after this error. A slow payment, such as a direct debit, takes days, so waiting for it would not help. */
 const maxWaitMs = (error: unknown, payment: PaymentState, untilKnownMs: number): number => {
   if (!(error instanceof DomainError)) return 0;
   if (error.code === 'payment_in_progress') return payment?.processingSince ? 0 : maxAttemptMs;

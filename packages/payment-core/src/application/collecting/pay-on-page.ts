@@ -150,7 +150,7 @@ export class PayOnPage {
     return this.recordState(orderId, { checkoutId, pageId, ...stored }, await this.checkPage.readNamed(pageId, stored));
   }
 
-  /** Money on a page is recorded together with its refunds and disputes, so that the order is not sent if it has some. */
+  /** Money on a page is recorded together with its refunds and disputes, so that an order whose money is going back is not sent. */
   private async recordState(orderId: string, page: PageReading, state: PageChange): Promise<PaymentState> {
     const payment = await this.payments.change(orderId, this.decideOnState(page, state));
     if (state.status !== 'paid') return payment;

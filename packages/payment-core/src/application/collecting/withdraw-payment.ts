@@ -28,7 +28,7 @@ export class WithdrawPayment {
     });
   }
 
-  /** Only the order service knows whether goods had left, and it says so after the withdrawal. */
+  /** Only the order service knows whether goods had left, and it says so with `order.found-unpaid` after the withdrawal. */
   openCase(orderId: string): Promise<PaymentState> {
     const metadata = { time: this.clock.now().toISOString(), actor: 'payment' };
     return this.payments.change(orderId, (payment) => (payment ? openUnpaidCase(payment, metadata) : []));

@@ -82,7 +82,7 @@ export class CarryOutRefunds {
   }
 }
 
-/** The providers at which a refund or a dispute is open, or else all of them. */
+/** The providers at which a refund or a dispute is open, or all providers if nothing is open. */
 const chooseBusyProviders = (payment: PaymentState): ProviderFilter => {
   const refunds = payment ? refundsOf(payment).filter(mayBePaidByGateway) : [];
   const disputes = payment?.disputes?.filter(({ status }) => status === 'open') ?? [];

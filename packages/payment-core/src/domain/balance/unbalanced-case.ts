@@ -41,7 +41,7 @@ export const acceptImbalance = (
 
 /**
  * An acceptance shrinks with its difference, so that it cannot hide a later one. `payment` is the state before the event. The events of one
- * decision have the same time, and the balance between them means nothing.
+ * decision have the same time, and the balance between them means nothing, so only the first of them shrinks the acceptance.
  */
 export const evolveAcceptance = (payment: StoredPayment, event: PaymentEvent): Pick<StoredPayment, 'accepted'> | undefined => {
   if (event.type === 'payment.case-closed' && event.data.accepted)

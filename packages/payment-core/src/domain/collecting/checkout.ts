@@ -37,7 +37,7 @@ export type PageState =
   /** Only from `open`: the provider will not open this page. Below its minimum amount, use the code `amount_too_small`. */
   | { readonly status: 'refused'; readonly code: string };
 
-// Stripe takes 30 minutes to 24 hours. The margins are for repeated calls, and for clocks that differ.
+// Stripe accepts a page's lifetime of 30 minutes to 24 hours. The margins are for repeated calls, and for clocks that differ.
 const lifetimeMs = { shortest: 35 * 60_000, longest: (24 * 60 - 5) * 60_000 };
 
 /** Requests a payment page, unless the payment has one. Throws DomainError if the order cannot be paid now. */
@@ -78,7 +78,7 @@ export const payableForMs = (payment: StoredPayment, now: number): number => {
   return expiresAt === null ? Infinity : Math.max(0, Date.parse(expiresAt) - now);
 };
 
-/** As `PageState`, or an open page could not be closed. It is `left` if the customer may open another page nevertheless. */
+/** As `PageState`, with two states for a page that could not be closed: `left` if the customer may still open another, or else `unclosed`. */
 export type PageChange = PageState | { readonly status: 'left' } | { readonly status: 'unclosed' };
 
 export interface PageReading extends AtProvider {
@@ -140,6 +140,7 @@ export const recordPage = (
     case 'expired':
       return closed('expired');
     case 'refused':
+      // A refusal counts only for the current checkout, and only while the provider has not opened its page.
       if (current?.page !== null) return [];
       return [
         ...closed(state.code),

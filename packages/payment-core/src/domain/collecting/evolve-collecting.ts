@@ -141,7 +141,7 @@ export const removeReceipt = (
   return { ...unpaid, status: 'pending', policy: null, reason: null };
 };
 
-/** No attempt can follow money that an admin has recorded. */
+/** The money that an admin has recorded is always the last attempt, because no attempt can follow it. */
 export const withdrawLastAttempt = (
   { attempts, withdrawnReceipts = [] }: StoredPayment,
   { time, data }: PaymentEventOf<'payment.confirmation-withdrawn'>,

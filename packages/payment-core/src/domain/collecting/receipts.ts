@@ -33,7 +33,8 @@ export const receiveMoney = (
   // The event needs a reference, but an erased order may get no new text.
   const receipt = isPseudonym(userId) && (late || payment.withdrawal || payment.reference !== null) ? 'erased' : reference;
   const known = receiptOf(payment);
-  if (known && [receipt, reference].map(plainReference).includes(plainReference(known.reference))) {
+  const isRepeat = known && [receipt, reference].map(plainReference).includes(plainReference(known.reference));
+  if (isRepeat) {
     if (differsFrom(payment, arrived, known.amount)) throw referenceUsed(known);
     return [];
   }
@@ -42,6 +43,7 @@ export const receiveMoney = (
   const decision = { policy: 'elsewhere', reason: `${receiptPrefix}${receipt}`, seed: null };
   const received = { userId, amount, currency, decision, attemptId: null, reference: receipt };
 
+  // After a lost dispute, the money is a repayment of that loss.
   const repayable = repayableOf(payment);
   if (repayable !== undefined) {
     if (differsFrom(payment, arrived, repayable))
@@ -52,6 +54,7 @@ export const receiveMoney = (
     return [{ type: 'payment.confirmed', ...metadata, data: { ...received, amount: repayable, repayment: true } }];
   }
 
+  // Otherwise the money pays the order, or is late: it arrives for a cancelled order, and goes back.
   const hasEndedUnpaid = (status === 'voided' || status === 'declined') && !isFree(payment) && !payment.waived;
   if (!hasEndedUnpaid) expectWaitingForMoney(payment);
   else if (!late)

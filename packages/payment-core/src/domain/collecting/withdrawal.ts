@@ -19,7 +19,9 @@ export const withdrawReceipt = (
   metadata: EventMetadata,
 ): readonly PaymentEvent[] => {
   const { userId, currency, receipt, receiptAmount = payment.amount } = payment;
-  if (payment.withdrawal || payment.attempts.some(({ number, withdrawnAt }) => number === attempt && withdrawnAt)) return [];
+  const isRepeat =
+    Boolean(payment.withdrawal) || payment.attempts.some(({ number, withdrawnAt }) => number === attempt && withdrawnAt);
+  if (isRepeat) return [];
   if (attempt !== undefined && attempt !== payment.attempts.length)
     throw conflict('payment_not_withdrawable', `The order was not paid by attempt ${attempt}.`);
   if (payment.repayment) return withdrawRepayment(payment, payment.repayment, metadata);

@@ -72,7 +72,7 @@ export const refundCancelled = (
   return startRefund(payment, request, left, metadata);
 };
 
-/** If a refund was paid twice, the customer has all the money before all of it was due. The cancellation makes that right. */
+/** If a refund was paid twice, the customer may have all the money before it is due. This claim makes all of it due, so the payment balances. */
 const claimAll = (payment: StoredPayment, metadata: EventMetadata): readonly PaymentEvent[] => {
   const { due, received } = orderAccountOf(payment);
   // A team's own repository may not store the intents.

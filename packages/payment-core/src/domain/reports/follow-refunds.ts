@@ -22,7 +22,7 @@ const addRefundsMadeAtGateway = (run: Reconciliation): void => {
     if (status !== 'failed' && !knownIds.has(id)) run.addRefund(id, amount, 'refunded_at_gateway');
 };
 
-/** Such a refund has no intent of its own if it answers a request of ours, so the balance must count the two as one. */
+/** If a refund with the gateway's id answers a request of ours, it repeats our refund, so the balance must count one intent for both. */
 const noteRepeats = (run: Reconciliation): void => {
   for (const { id: refundId, amount } of run.refunds().filter(({ isOfSurplus }) => !isOfSurplus)) {
     const repeats = run.report.refunds.find(({ id }) => id === refundId)?.request?.refundId;

@@ -22,9 +22,9 @@ const pageSize = 200;
  * from the log later, so that none are buffered in memory.
  */
 export class ChangeFeed {
-  /** Whether new changes are sent directly. Otherwise they are read from the log. */
+  /** Whether new changes are sent directly, instead of being read from the log. `take` clears it when the listener's buffer is full. */
   private live = false;
-  /** Counts the batches of changes that arrived while the feed was not live. */
+  /** `take` counts the batches that arrive while the feed is not live, so that `catchUp` notices a batch that arrives during its read. */
   private missed = 0;
   private resume: () => void = () => undefined;
 
@@ -76,6 +76,7 @@ export class ChangeFeed {
       usedOldSnapshot = !isComplete(this.sent);
       const { changes, reached } = await this.source.read(this.userId, this.sent, pageSize);
       if (!this.send(changes, reached)) return;
+      // Reads again if this read only finished an earlier snapshot, if it left a further page, or if changes arrived meanwhile.
     } while (!this.isOver && (usedOldSnapshot || !isComplete(this.sent) || this.missed > missedBefore));
     this.live = true;
   }
@@ -91,11 +92,12 @@ export class ChangeFeed {
     this.resume();
   }
 
+  /** Advances the cursor, and returns whether the listener has room for more. A `ChangeCursor` explains `last`, `next` and `position`. */
   private send(changes: readonly OrderChange[], { last, next, position }: LogCursor): boolean {
     const before = this.sent.last;
-    const sent = changes.map((change) => ({ ...change, cursor: { last: before, next, position: change.position } }));
+    const withCursors = changes.map((change) => ({ ...change, cursor: { last: before, next, position: change.position } }));
     // Changes that were read from the log may be ahead of the live ones.
     if (!isLater(before, next)) this.sent = last === next ? cursorAt(next) : { last: before, next, position };
-    return sent.length === 0 || this.listener.send(sent);
+    return withCursors.length === 0 || this.listener.send(withCursors);
   }
 }

@@ -12,7 +12,10 @@ interface Row extends Omit<OrderChange, 'status'> {
 
 const isAboutOrder = `log.stream in ('order-' || log.subject, ${recordedStreams('log.subject')})`;
 
-/** SQL: converts rows of the log to changes. `entries` selects these rows, each with the `user_id` of its order. */
+/**
+ * SQL: converts rows of the log to changes. `entries` selects these rows, each with the `user_id` of its order.
+ * `+ 0` keeps PostgreSQL from using the index of positions, so that it looks up the order's stream.
+ */
 const changesIn = (entries: string): string => `
   with entry as materialized (${entries})
   select log.transaction_id::text as "transactionId", log.position::text, log.type, log.time, log.subject as "orderId",
@@ -72,6 +75,7 @@ const changesFromStreams = changesIn(`
   where orders.user_id = $4
   order by log.position limit $5`);
 
+/** A reader is far behind with more unread rows than `unread`, and a user has many orders with more than `orders`. */
 const limits = { unread: 2_000, orders: 1_000 };
 
 /** What decides between the two statements. */
@@ -104,7 +108,7 @@ export const readChangesOf = async (
     text: plan?.isFarBehind && !plan.hasManyOrders ? changesFromStreams : changesFromLog(isFirstPage),
     values: [after.last, next, after.position, userId, limit],
   });
-  const last = rows.at(-1);
-  const reached = last && rows.length === limit ? { last: after.last, next, position: last.position } : cursorAt(next);
+  const lastRow = rows.at(-1);
+  const reached = lastRow && rows.length === limit ? { last: after.last, next, position: lastRow.position } : cursorAt(next);
   return { changes: rows.map(toChange), reached };
 };

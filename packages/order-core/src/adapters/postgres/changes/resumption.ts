@@ -20,7 +20,7 @@ export const resume = async (
   lastEventId: string | undefined,
   origin: string,
 ): Promise<Resumption> => {
-  const last = lastEventId ? parseId(lastEventId) : undefined;
+  const parsedId = lastEventId ? parseId(lastEventId) : undefined;
   // Asks the server, because this replica can be behind another one, which has sent the event.
   const [server] = await database.query<Server>({
     name: 'resume-changes',
@@ -28,12 +28,12 @@ export const resume = async (
              coalesce($2, origin) = pg_postmaster_start_time() as "hasMadeCursor",
              pg_snapshot_xmax($3::pg_snapshot) <= pg_snapshot_xmax(pg_current_snapshot()) as "hasReachedCursor"
            from ${firstServer}`,
-    values: [origin, last?.origin ?? null, (last?.cursor ?? beginning).next],
+    values: [origin, parsedId?.origin ?? null, (parsedId?.cursor ?? beginning).next],
   });
   const idOf = (cursor: LogCursor): string => formatCursor(cursor) + originSuffixOf(origin, server?.isFirstServer);
-  if (last && server && !server.hasMadeCursor)
-    return { ...(await translateCursor(database, userId, last, server.cursorOrigin)), idOf };
-  return { after: server?.hasReachedCursor ? last?.cursor : undefined, received: new Set(), idOf };
+  if (parsedId && server && !server.hasMadeCursor)
+    return { ...(await translateCursor(database, userId, parsedId, server.cursorOrigin)), idOf };
+  return { after: server?.hasReachedCursor ? parsedId?.cursor : undefined, received: new Set(), idOf };
 };
 
 /** How the current server relates to the client's cursor. */
@@ -59,6 +59,7 @@ interface EventId {
 const parseId = (id: string): EventId => {
   const [, text = '', origin] = /^([^@]*)(?:@(2\d{3}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}Z))?$/.exec(id) ?? [];
   const cursor = parseCursor(text);
+  // Refuses a date that does not exist. A Date has only milliseconds, so the comparison drops the last three digits.
   const isTime = origin === undefined || new Date(origin).toJSON() === `${origin.slice(0, -4)}Z`;
   if (!cursor || !isTime) throw invalidField('Last-Event-ID', 'must be the id of an event of this stream');
   return { cursor, origin };

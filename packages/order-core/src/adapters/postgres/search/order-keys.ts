@@ -59,7 +59,8 @@ export class OrderKeys implements Background {
     // The first step of a rewrite covers the newest orders, which are the most likely to lack keys.
     if (isOutdated) await this.takeStep();
     if (last === null) return;
-    for (let next = first; next !== null && BigInt(next) <= BigInt(last); next = (await this.waiting()).first) {
+    // `last` stays the newest change at the time of the call, so later changes do not prolong the wait.
+    for (let oldest = first; oldest !== null && BigInt(oldest) <= BigInt(last); oldest = (await this.waiting()).first) {
       if (performance.now() > deadline)
         throw new DomainError(
           'unavailable',
@@ -137,6 +138,7 @@ export class WrittenOrderKeys implements Pick<OrderKeys, 'catchUp'> {
   }
 }
 
+/** `first` and `last` are the oldest and the newest position in `order_changes`, or null if no change waits. */
 interface Waiting {
   readonly first: string | null;
   readonly last: string | null;

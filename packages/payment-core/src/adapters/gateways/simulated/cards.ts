@@ -21,6 +21,7 @@ export const prefixFor = ({ number }: CardDetails): string => (number === refuse
 /** Why the card is declined, or undefined if it is accepted. */
 export const declineCode = ({ number, day, month, year }: CardDetails, now: Date): string | undefined => {
   if (!passesLuhn(number)) return 'incorrect_number';
+  // A card is valid through its last day. `Date.UTC` counts months from 0, so `month` itself names the following month.
   const end = day === undefined ? Date.UTC(year, month, 1) : Date.UTC(year, month - 1, day + 1);
   if (end <= now.getTime()) return 'expired_card';
   return declines.get(number);

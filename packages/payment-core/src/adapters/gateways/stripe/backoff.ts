@@ -10,7 +10,7 @@ const forgetAfterMs = 10_000;
 
 /**
  * Repeats a request that Stripe answers with 429, after growing pauses. That status stands for a rate limit or a `lock_timeout`, and Stripe has carried
- * out nothing. The library's own retries would not repeat the former, and would also repeat requests without an answer.
+ * out nothing. The library's own retries would not cover a rate limit, and would also repeat requests without an answer.
  * https://docs.stripe.com/rate-limits
  *
  * The pauses belong to the address and not to one call, so they keep growing when a timer asks again straight after a call has given up.

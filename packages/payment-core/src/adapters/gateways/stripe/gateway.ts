@@ -48,13 +48,13 @@ export const stripeClient = ({ secretKey, url, timeoutMs = 10_000 }: StripeOptio
 
 type IntentAnswer = { readonly type: 'exists'; readonly id: string } | { readonly type: 'refused'; readonly code: string };
 
-// Stripe may forget an idempotency key after 24 hours.
+// Stripe may forget an idempotency key after 24 hours, so this leaves a margin of one hour.
 const keyIsKnownForMs = 23 * 3_600_000;
 
 /**
  * Charges cards through Stripe. An attempt is a PaymentIntent, created without a card and confirmed with one by a second request. Its
- * idempotency key is the id of the attempt, so that another process finds the same intent. It can cancel the intent: a late request then
- * charges nothing.
+ * idempotency key is the id of the attempt, so that another process finds the same intent. That process can cancel the intent, so that
+ * a late request charges nothing.
  */
 export class StripeGateway extends PaymentGateway {
   override readonly pages: StripePages;

@@ -3,12 +3,12 @@ import type { Clock } from '@ordermill/kernel';
 import type { Background } from '@ordermill/service-kit';
 import type { Stripe } from 'stripe';
 
-// Another instance may have stored the opposite since.
+// An unchanged status is stored again after this time, because another instance may have stored the opposite status since.
 const storeAgainAfterMs = 10_000;
 
 /**
  * Stores which requests Stripe refuses because of our key, so that operators see it without the log. Status 401 refuses the key for all requests, and 403
- * for one kind. A request that Stripe accepts ends both.
+ * for one kind. An accepted request ends every 401, and the 403 of its own kind.
  */
 export class StripeKeyWatch {
   private readonly stored = new Map<string, { readonly status: number; readonly at: number }>();

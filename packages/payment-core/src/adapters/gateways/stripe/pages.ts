@@ -70,7 +70,8 @@ export class StripePages implements PaymentPages {
     try {
       return await this.create({ ...parameters, customer_email: label.email }, checkoutId);
     } catch (error) {
-      if (!isInvalid(error) || (error.param !== 'customer_email' && error.code !== 'email_invalid')) throw error;
+      const isEmailRefused = isInvalid(error) && (error.param === 'customer_email' || error.code === 'email_invalid');
+      if (!isEmailRefused) throw error;
       return this.create(parameters, `${checkoutId}-without-email`);
     }
   }

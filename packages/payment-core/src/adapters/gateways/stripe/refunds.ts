@@ -28,7 +28,7 @@ export const sendRefund = async (stripe: Stripe, request: GatewayRefund): Promis
 };
 
 export const readReport = async (stripe: Stripe, capture: Capture): Promise<GatewayReport> => {
-  // In this order, a refund that failed because of a dispute never comes without that dispute.
+  // Disputes are read last, so that a refund that failed because of a dispute is never reported without that dispute.
   const refunds = await readRefunds(stripe, capture);
   const disputes = await allOf(stripe.disputes.list({ payment_intent: capture.reference, limit: 100 }));
   return { refunds, disputes: disputes.map((dispute) => reportedDispute(dispute, capture, refunds)) };
@@ -136,6 +136,7 @@ const returnedOf = (
   const converted = disputed * share;
   // Stripe rounds each converted amount, so converting it back is not exact. A result within that error of nothing, of the refunded part or of the
   // whole dispute is taken as that amount. Failed refunds count too, so that the result stays the same when the bank rejects a refund later.
+  // Each transaction is off by at most half a unit of the account's currency, hence `0.5 / rate`.
   const maxError = transactions.reduce((sum, { exchange_rate: rate }) => sum + (rate ? 0.5 / rate : 0), 0);
   const totalOf = (some: readonly ReportedRefund[]): number =>
     some.reduce((sum, { amount }) => sum + (stripeAmount(amount, charge.currency) ?? 0), 0);

@@ -87,20 +87,20 @@ export class StripeSweep {
     if (!turn) return;
     const handledBefore = new Set(turn.handled);
     const handled: Pick<Stripe.Event, 'id' | 'created'>[] = [];
-    let next = turn.now - overlapSeconds;
+    let nextSince = turn.now - overlapSeconds;
     for await (const event of this.stripe.events.list({ types: [...types], created: { gte: turn.since }, limit: 100 })) {
       if (this.isStopping) return;
       try {
         if (!handledBefore.has(event.id)) await this.handle(event, onError);
         handled.push({ id: event.id, created: event.created });
       } catch (error) {
-        next = Math.min(next, event.created);
+        nextSince = Math.min(nextSince, event.created);
         onError(error);
       }
     }
     await this.database.query({
       text: 'update gateway_sweeps set since = to_timestamp($2), handled = $3 where key_hash = $1',
-      values: [this.keyHash, next, handled.filter(({ created }) => created >= next).map(({ id }) => id)],
+      values: [this.keyHash, nextSince, handled.filter(({ created }) => created >= nextSince).map(({ id }) => id)],
     });
   }
 }
