@@ -78,7 +78,8 @@ export class PlaceOrder {
     const at = this.clock.now().toISOString();
     return this.orders.start(id, (order) => {
       if (order) expectSameOrder(order, placement);
-      // The default repository also adds approval holds, for subclasses that pass no approvers, but only those that these events lack.
+      // The module wraps the repository in `WithSafeguards`, which adds the approval holds that a subclass without approvers leaves out.
+      // These events have every hold already, so it finds nothing to add.
       return decide({ type: 'place', placement, approvers: this.approvers.names, actor: request.userId, at }, order);
     });
   }

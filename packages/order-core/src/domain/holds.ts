@@ -6,7 +6,7 @@ import { awaitsSending, type Counted, expectChangeable, hasUnsentGoods, wasSent 
 
 // Disputes, withdrawn payments, admins and pending approvals keep the pieces that have not left from being sent.
 
-/** `lose` is for a lost dispute that leaves a part of the money. The order then waits for an admin. */
+/** `lose` is for a lost dispute that took only a part of the payment. The order then waits for an admin. */
 export interface DisputeStep {
   readonly type: 'hold' | 'release' | 'lose';
   readonly disputeId: string;

@@ -47,6 +47,7 @@ export interface Order extends Readonly<OrderDetails>, Milestones {
   readonly voucherCode: string | null;
   readonly discount: string;
   readonly shipment?: Shipment;
+  // A hold that is no dispute is stored under a reserved id, as in `{ admin: 'open', 'approval:fraud': 'closed' }`. See `stored-holds.ts`.
   /** These three fields store holds of every kind. Use `onHold`, `holdReason` and `pendingApprovals` of `ReadOrders.describe` instead. */
   readonly disputes?: Readonly<Record<string, 'open' | 'closed'>>;
   readonly disputeVersions?: Readonly<Record<string, number>>;
@@ -55,7 +56,10 @@ export interface Order extends Readonly<OrderDetails>, Milestones {
   readonly parcels?: readonly Parcel[];
   readonly cancellations?: readonly Cancellation[];
   readonly returns?: readonly Return[];
-  /** What is left of the charge, if pieces went without their refund. Like `disputeVersions`, it serves decisions and is not in the view. */
+  /**
+   * The price that remains of the order, stored only if it is less than the charge minus all refunds. For example, if a mug of 30.00 is cancelled
+   * from an unpaid order of 100.00, nothing is refunded, but only 70.00 remain. Like `disputeVersions`, it serves decisions and is not in the view.
+   */
   readonly kept?: string;
   readonly createdAt: string;
   readonly updatedAt: string;

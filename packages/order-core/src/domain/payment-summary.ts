@@ -155,7 +155,10 @@ const payRefund = (payment: Payment, { refundId, amount, reason, number }: Event
   };
 };
 
-/** A loss is at most what refunds leave of the payment. `payment.refunded` states a smaller loss, but no event states a loss of zero. */
+/**
+ * A loss is at most what refunds leave of the payment: of 100.00, a refund of 30.00 leaves a loss of 70.00. `payment.refunded` announces such a
+ * smaller loss, but no event announces a loss of zero, so the losses are dropped here once refunds have taken the whole payment.
+ */
 const dropReplacedLosses = (payment: Payment): Payment =>
   payment.confirmation && sum(payment.refunds) >= receivedOf(payment)
     ? { ...payment, refundsAndLosses: payment.refunds }

@@ -126,9 +126,12 @@ interface ReceivedMoney {
 interface Repayment {
   readonly reference: string;
   readonly amount: string;
-  /** In minor units: the intents that the loss had paid by then, and that the balance must not count beside the loss. */
+  /**
+   * In minor units: the refunds that the customer was due, but did not get because the lost dispute had returned that money already. If a
+   * dispute takes all of 100.00 and a mug of 30.00 then comes back, it is 30.00. The balance needs it, or it would count the mug twice.
+   */
   readonly intentsInLoss: number;
-  /** `owesAll` as it was before, for a withdrawal. */
+  /** `owesAll` as it was before the repayment, so that it can be restored if an admin withdraws the repayment. */
   readonly wasReversed: boolean;
 }
 
@@ -145,8 +148,16 @@ interface DisputeHistory {
   readonly surplusDisputes?: readonly string[];
   /** Whether the status was `refunded` when a late win brought money back. */
   readonly staysRefunded?: boolean;
-  // Only `disputes/stored-disputes.ts` reads and writes these two. The rules call `displaced` covered, and `unclaimed` kept.
+  // Only `disputes/stored-disputes.ts` reads and writes these two. Numbers are in minor units.
+  /**
+   * The part of a lost dispute's money that the customer may keep, because it replaced a refund or they have paid it again. If a dispute takes
+   * all of 100.00 and a mug of 30.00 then comes back, it is 30.00. `disputes/late-wins.ts` calls it "covered".
+   */
   readonly displaced?: number;
+  /**
+   * The newest dispute that was won after it had been lost. `unclaimed` is the regained money that is not owed to the customer: 70.00 if the
+   * dispute above is won. `disputes/late-wins.ts` calls it "kept".
+   */
   readonly lateWin?: { readonly disputeId: string; readonly unclaimed: number };
   // Only `legacy` reads and writes it.
   readonly mayLackGoods?: boolean;
@@ -168,10 +179,11 @@ export interface Intent {
   readonly ids: readonly string[];
   /** Whether it has had more than one refund. */
   readonly isRepeated?: boolean;
-  /** What its refund pays beyond `minor`, because that was due already. */
+  /** What its refund pays beyond `minor`. If 10.00 were due already and an admin refunds 30.00, this is 10.00 and `minor` is 20.00. */
   readonly forEarlier?: number;
 }
 
+/** The order's request to refund a cancellation or a return. */
 interface Claim {
   readonly reason: string;
   readonly number: number;
@@ -293,8 +305,10 @@ export const receivedOf = (payment: StoredPayment): Money =>
   addMoney(firstPaymentOf(payment), { minor: netRepaymentOf(payment), currency: payment.currency });
 
 /**
- * In minor units. A bank can take the whole charge after a refund, but a loss counts only up to the money that was left. The part of
- * a repayment that makes up for the excess does not count either, so that it cannot be refunded.
+ * In minor units: the part of a repayment that counts as received, and so can be refunded.
+ *
+ * For example, 30.00 of a charge of 100.00 are refunded, and the bank then takes all 100.00 in a dispute. The loss is booked as only the 70.00
+ * that were left, so the bank took an excess of 30.00. If the customer repays 100.00, then 30.00 make up for that excess, and the result is 70.00.
  */
 export const netRepaymentOf = (payment: StoredPayment): number => {
   const { repayment, refunds, currency } = payment;

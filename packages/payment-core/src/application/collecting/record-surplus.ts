@@ -18,8 +18,12 @@ export class RecordSurplus {
   async record(input: AdminRequest & { readonly reference: string; readonly amount: string | number }): Promise<StoredPayment> {
     const { orderId, reference, amount } = input;
     if (Number(amount) > Number(maximumAmount)) throw invalidField('amount', `must be at most ${maximumAmount}`);
+    // Without a key, `create` returns a new id. A repeat is recognised by its reference, not by this id.
     const refundId = this.ids.create(orderId, undefined);
-    const anonymousReference = `erased ${this.ids.create(orderId, `surplus ${plainReference(reference)}`).slice(0, 8)}`;
+    // With a key, `create` always returns the same id, so it serves as a hash of the reference. `recordSurplus` stores this text instead of
+    // the reference only if the customer was erased. It is built for every order, because the payment is not loaded yet.
+    const referenceHash = this.ids.create(orderId, `surplus ${plainReference(reference)}`).slice(0, 8);
+    const anonymousReference = `erased ${referenceHash}`;
     return changeAsAdmin(this.payments, this.clock, input, (payment, metadata) =>
       recordSurplus(payment, { refundId, reference, anonymousReference, amount }, metadata),
     );

@@ -25,7 +25,7 @@ export const evolveIntents = (payment: StoredPayment, event: PaymentEvent): Chan
 export const findIntent = ({ intents }: StoredPayment, id: string): Intent | undefined =>
   intents?.find(({ ids }) => ids.includes(id));
 
-/** The refund that follows a claim adds its own amount, so this adds only the part for which no money is left. */
+/** The refund that follows a claim adds its own amount, so this adds only the rest: 10.00 if 30.00 are claimed and 20.00 are left. */
 const addClaim = (payment: StoredPayment, { data }: PaymentEventOf<'payment.refund-claimed'>): Change => {
   const beyondPayment = inMinorUnits(payment, data.amount) - leftOf(payment).minor;
   if (beyondPayment <= 0) return undefined;

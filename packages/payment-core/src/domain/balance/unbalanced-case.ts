@@ -51,6 +51,7 @@ export const evolveAcceptance = (payment: StoredPayment, event: PaymentEvent): P
   return { accepted: { ...payment.accepted, differences } };
 };
 
+/** If an admin has accepted 30.00 too much, that covers 30.00 of 50.00 too much, all of 10.00 too much, and nothing of too little. */
 const acceptedPartOf = (payment: StoredPayment, { minor, currency }: Money): Money => {
   const accepted = payment.accepted?.differences.find((each) => each.currency === currency)?.minor ?? 0;
   if (Math.sign(accepted) !== Math.sign(minor)) return { minor: 0, currency };

@@ -78,7 +78,10 @@ export const payableForMs = (payment: StoredPayment, now: number): number => {
   return expiresAt === null ? Infinity : Math.max(0, Date.parse(expiresAt) - now);
 };
 
-/** As `PageState`, with two states for a page that could not be closed: `left` if the customer may still open another, or else `unclosed`. */
+/**
+ * As `PageState`, with two states for a page that could not be closed at the provider: `left` if the customer is moving to another provider, or
+ * else `unclosed`. The status `left` closes the checkout with the reason `left`, which moves its page to `leftPages`, as it may still be paid.
+ */
 export type PageChange = PageState | { readonly status: 'left' } | { readonly status: 'unclosed' };
 
 export interface PageReading extends AtProvider {
@@ -105,18 +108,20 @@ export const recordPage = (
   { waiverLimits, processingMs, expiry = 0 }: PageRules = {},
 ): readonly PaymentEvent[] => {
   const { checkoutId } = reading;
+  // The reading is about the current checkout, about an earlier page that may still be paid, or about neither.
   const current = payment.checkout && isAbout(reading, payment.checkout) ? payment.checkout : undefined;
   const leftPage = payment.leftPages?.find((each) => isAbout(reading, each));
   const providerReason = state.status === 'expired' ? state.reason : undefined;
   const isFailure = payment.status === 'pending' && hasFailed(state, current, leftPage);
   const failure = isFailure ? describeFailure(payment, providerReason, metadata, expiry) : undefined;
-  const closed = (reason: string): readonly PaymentEvent[] =>
+  // If a slow payment has failed, the closing event also carries that `failure`.
+  const closeWithAnyFailure = (reason: string): readonly PaymentEvent[] =>
     current || leftPage ? [pageClosed(checkoutId, reason, metadata, failure)] : [];
-  // The money may never come. If it comes later, an event of the gateway announces it, and it goes back.
-  const closedIfOver = (): readonly PaymentEvent[] => {
+  // Gives up on a page once the time to pay has passed. If money still comes, an event of the gateway announces it, and it goes back.
+  const closeIfTimeIsUp = (): readonly PaymentEvent[] => {
     const now = Date.parse(metadata.time);
     const isOver = leftPage ? Date.parse(leftPage.expiresAt) <= now : payableForMs(payment, now) === 0;
-    return isOver ? closed('unpaid') : [];
+    return isOver ? closeWithAnyFailure('unpaid') : [];
   };
   switch (state.status) {
     case 'open':
@@ -125,27 +130,30 @@ export const recordPage = (
       const wait = { processingMs, instructionsUrl: state.instructionsUrl };
       if (leftPage) return waitOnLeftPage(payment, leftPage, metadata, wait);
       const pageId = current?.page?.pageId ?? reading.pageId ?? state.pageId;
-      if (!current || pageId === undefined) return closedIfOver();
+      if (!current || pageId === undefined) return closeIfTimeIsUp();
       return waitForMoney(payment, checkoutId, current.page ?? { pageId, url: '' }, metadata, wait);
     }
     case 'unclosed':
-      // A failure may extend the time to pay, and the customer could then still use this page.
-      return failure ? closed('left') : closedIfOver();
+      // A failure may extend the time to pay, and the customer could then still use this page, so the reason `left` keeps it in `leftPages`.
+      return failure ? closeWithAnyFailure('left') : closeIfTimeIsUp();
     case 'left':
-      return leftPage ? [] : closed('left');
+      // A page that is in `leftPages` already needs no second event.
+      return leftPage ? [] : closeWithAnyFailure('left');
     case 'paid': {
       const capture = { ...state.capture, ...onlyProvider(reading) };
-      return [...closed('paid'), ...recordCapture(payment, chooseChargeId(payment, reading), capture, metadata)];
+      return [...closeWithAnyFailure('paid'), ...recordCapture(payment, chooseChargeId(payment, reading), capture, metadata)];
     }
     case 'expired':
-      return closed('expired');
-    case 'refused':
+      return closeWithAnyFailure('expired');
+    case 'refused': {
       // A refusal counts only for the current checkout, and only while the provider has not opened its page.
-      if (current?.page !== null) return [];
+      const isCurrentAndUnopened = current !== undefined && current.page === null;
+      if (!isCurrentAndUnopened) return [];
       return [
-        ...closed(state.code),
+        ...closeWithAnyFailure(state.code),
         ...(isWaivable(payment, state.code, waiverLimits) ? waive(payment, checkoutId, metadata) : []),
       ];
+    }
   }
 };
 
@@ -174,8 +182,12 @@ const recordOpenPage = (
   ];
 };
 
-/** The charge's refund gets this id, so no two charges may share it. A stored surplus does not say which id it took. */
+/** A charge normally gets the id of its checkout. Its refund gets that id too, so no two charges may share it. */
 const chooseChargeId = (
   { attempts, surpluses = [] }: StoredPayment,
   { checkoutId, chargeId = checkoutId }: PageReading,
-): string => (surpluses.length > 0 || attempts.some(({ id }) => id === checkoutId) ? chargeId : checkoutId);
+): string => {
+  // A stored surplus does not say which id it took, so any surplus may have this one.
+  const mayCheckoutIdBeTaken = surpluses.length > 0 || attempts.some(({ id }) => id === checkoutId);
+  return mayCheckoutIdBeTaken ? chargeId : checkoutId;
+};

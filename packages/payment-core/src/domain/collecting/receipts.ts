@@ -31,17 +31,17 @@ export const receiveMoney = (
 ): readonly PaymentEvent[] => {
   const { orderId, userId, amount, currency, status } = payment;
   // The event needs a reference, but an erased order may get no new text.
-  const receipt = isPseudonym(userId) && (late || payment.withdrawal || payment.reference !== null) ? 'erased' : reference;
+  const storedReference = isPseudonym(userId) && mayFollowErasure(payment, late) ? 'erased' : reference;
   const known = receiptOf(payment);
-  const isRepeat = known && [receipt, reference].map(plainReference).includes(plainReference(known.reference));
+  const isRepeat = known && [storedReference, reference].map(plainReference).includes(plainReference(known.reference));
   if (isRepeat) {
     if (differsFrom(payment, arrived, known.amount)) throw referenceUsed(known);
     return [];
   }
   if (!again) expectNotWithdrawn(payment, reference);
   expectNoSurplus(payment, reference);
-  const decision = { policy: 'elsewhere', reason: `${receiptPrefix}${receipt}`, seed: null };
-  const received = { userId, amount, currency, decision, attemptId: null, reference: receipt };
+  const decision = { policy: 'elsewhere', reason: `${receiptPrefix}${storedReference}`, seed: null };
+  const received = { userId, amount, currency, decision, attemptId: null, reference: storedReference };
 
   // After a lost dispute, the money is a repayment of that loss.
   const repayable = repayableOf(payment);
@@ -67,8 +67,16 @@ export const receiveMoney = (
   const confirmed: PaymentEventOf<'payment.confirmed'> = { type: 'payment.confirmed', ...metadata, data };
   if (!hasEndedUnpaid) return withWithdrawalEnded(payment, confirmed);
   // A payment has at most one receipt, so the id of the order can name its refund.
-  return [confirmed, ...refundRest({ ...payment, receipt }, { refundId: orderId, reason: 'order_cancelled' }, metadata)];
+  const withReceipt = { ...payment, receipt: storedReference };
+  return [confirmed, ...refundRest(withReceipt, { refundId: orderId, reason: 'order_cancelled' }, metadata)];
 };
+
+/**
+ * A customer cannot be erased while a payment is open, so money can follow an erasure in only three ways: late for a cancelled order, after a
+ * withdrawn payment, or as the repayment of a provider's charge (`payment.reference`) after a lost dispute.
+ */
+const mayFollowErasure = (payment: StoredPayment, late: boolean): boolean =>
+  late || Boolean(payment.withdrawal) || payment.reference !== null;
 
 /** Stored attempts have their receipt only behind this text in `reason`, so it must never change. */
 const receiptPrefix = 'received elsewhere: ';

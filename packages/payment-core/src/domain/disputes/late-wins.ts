@@ -41,7 +41,7 @@ export const coverByLoss = (payment: StoredPayment, unpaid: number): StoredPayme
   return oweAtOnce(withCovered(payment, coveredOf(payment) + unpaid - ofRegained), ofRegained);
 };
 
-/** The order counted on a loss that was regained before its event arrived. */
+/** The order expected a loss to cover `unpaid`, but the dispute was won before the order's event arrived, so the amount is owed at once. */
 const oweAtOnce = (payment: StoredPayment, unpaid: number): StoredPayment => {
   const lateWin = lateWinOf(payment);
   if (!lateWin || unpaid === 0) return payment;

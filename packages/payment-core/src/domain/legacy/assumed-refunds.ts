@@ -5,24 +5,29 @@ import { refundsOfOrder } from '../refunds/stored-refunds.js';
 import { type GatewayReport, refusalsBefore, type ReportedRefund } from '../reports/report.js';
 
 /**
- * A build of 0.1.0 recorded a refund as succeeded when the gateway answered that the charge was refunded already. This moves its amount from the
- * refunds that were made at the gateway to an answer of its own, so that the money counts once.
+ * A build of 0.1.0 recorded a refund as succeeded when the gateway answered that the charge was refunded already. The report has no entry for
+ * such a refund, so this makes one out of the refunds that were made at the gateway, and the money counts once. For example, if we have recorded
+ * 30.00 and the report lists only a refund of 100.00 from the provider's dashboard, the result lists 70.00 from the dashboard and our 30.00.
  */
 export const withAssumedRefunds = (payment: StoredPayment, capture: StoredCapture, report: GatewayReport): GatewayReport => {
   if (!isSameCharge(capture, payment)) return report;
   const paid = refundsOfOrder(payment).filter(({ state, kind }) => state === 'paid' && !beginsAtGateway(kind));
-  return { ...report, refunds: paid.reduce((reported, refund) => withAnswerTo(refund, payment, reported), report.refunds) };
+  return { ...report, refunds: paid.reduce((reported, refund) => withEntryFor(refund, payment, reported), report.refunds) };
 };
 
-const withAnswerTo = (
+const withEntryFor = (
   refund: Refund,
   { refunds, currency }: StoredPayment,
   reported: readonly ReportedRefund[],
 ): readonly ReportedRefund[] => {
   const { id, amount, refusals } = refund;
-  const answers = reported.filter((each) => each.id === id || each.request?.refundId === id);
-  if (answers.some((each) => each.status !== 'failed' || refusalsBefore(each, id) === refusals)) return reported;
+  const ownEntries = reported.filter((each) => each.id === id || each.request?.refundId === id);
+  // The usual case: the gateway has accepted the refund, or has refused its newest request, so nothing was assumed.
+  const isReported = ownEntries.some((each) => each.status !== 'failed' || refusalsBefore(each, id) === refusals);
+  if (isReported) return reported;
   const minorOf = (money: { readonly amount: string } | undefined): number => parseMoney(money?.amount ?? 0, currency).minor;
+
+  // Takes the amount out of the entries that were made at the gateway, as far as the payment has not recorded them as refunds of their own.
   let missing = minorOf(refund);
   const others = reported.flatMap((each) => {
     if (each.request || each.status === 'failed') return each;
@@ -32,6 +37,8 @@ const withAnswerTo = (
     return taken === minorOf(each) ? [] : { ...each, amount: formatMoney({ minor: minorOf(each) - taken, currency }) };
   });
   if (missing === 0) return [...others, { id, amount, status: 'succeeded', request: null, code: '' }];
+
+  // Those entries do not cover the refund. If a refund that was made at the gateway has failed, ours is reported as failed in the same way.
   const rejected = reported.find(({ request, status }) => !request && status === 'failed');
   return rejected ? [{ ...rejected, id, amount }, ...reported] : reported;
 };

@@ -37,7 +37,7 @@ export const refundItems = (payment: StoredPayment, request: ItemRefund, metadat
 
 /**
  * Rounds the sum of all refunds for items up to what the gateway can pay, and returns this refund's part of it. So the customer never gets too
- * little, and the rounding of several refunds does not add up.
+ * little, and the rounding of several refunds does not add up. With a step of 10, two refunds of 14 minor units become 20 and 10.
  */
 const roundedRefund = ({ claims = [], currency, reference }: StoredPayment, { amount, gatewayStep }: ItemRefund): number => {
   const step = reference === null ? 1 : gatewayStep;

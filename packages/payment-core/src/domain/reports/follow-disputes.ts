@@ -1,4 +1,9 @@
-// The phases of `reconcile` that record disputes and their losses, in the order in which they run.
+// The phases of `reconcile` that record disputes and their losses, in the order in which they run. Numbers are in minor units.
+//
+//   dispute    What the gateway reports now. `known` is the same dispute as the payment has stored it.
+//   loss       What the bank took in a lost dispute. It is stored as a paid refund with the id of the dispute.
+//   returned   What the bank has given back to the merchant without a full win. Of a dispute over 100.00 with 40.00 returned, 60.00 are lost.
+//   appeal     A lost dispute that is open again.
 import type { EventData } from '@ordermill/contracts';
 import { findDispute } from '../disputes/stored-disputes.js';
 import { onlyProvider } from '../payment.js';
@@ -35,6 +40,7 @@ const newOutcomeOf = (run: Reconciliation, dispute: ReportedDispute): DisputeOut
   const known = findDispute(run.payment, dispute.id);
   if (dispute.status === 'open') return undefined;
   if (dispute.status === 'won') return known?.status === 'won' ? undefined : 'win';
+  // The dispute is lost. If it is not stored as lost but has a loss already, an appeal has failed.
   if (known?.status !== 'lost') return findLoss(run, dispute) ? 'repeated-loss' : 'first-loss';
   const isSame = Number(dispute.amount) === Number(known.amount) && returnedOf(run, dispute) === run.minor(known.returned);
   return isSame ? undefined : 'repeated-loss';
@@ -46,6 +52,7 @@ export const announceDisputes = (run: Reconciliation, outcomes: readonly Dispute
     const known = findDispute(run.payment, dispute.id);
     const opening = describeOpening(run, dispute);
     const isNewlyOpen = dispute.status === 'open' && !isOpenOnTerms(run, opening);
+    // A dispute can open and end between two reports, also after an earlier win. Its opening must still come before its end.
     const hasEndedUnseen = outcomes.some((each) => each.dispute === dispute) && (!known || known.status === 'won');
     if (isNewlyOpen || hasEndedUnseen) run.add({ type: 'payment.disputed', ...run.metadata, data: opening });
   }
@@ -55,8 +62,8 @@ const describeOpening = (run: Reconciliation, dispute: ReportedDispute): EventDa
   const { id, status, reason, refundable = false, dueBy = null, withdrawn, answered } = dispute;
   const known = findDispute(run.payment, id);
   // A report with neither `withdrawn` nor `returned` says nothing about money, so what was known stays, as it does in the ledger.
-  const isUnchanged = known?.status === 'open' && !withdrawn && run.minor(dispute.returned) === 0;
-  const money = isUnchanged ? { withdrawn: known.withdrawn, returned: known.returnedWhileOpen } : dispute;
+  const keepsKnownMoney = known?.status === 'open' && !withdrawn && run.minor(dispute.returned) === 0;
+  const money = keepsKnownMoney ? { withdrawn: known.withdrawn, returned: known.returnedWhileOpen } : dispute;
   const returnedWhileOpen = status === 'open' ? money.returned : undefined;
   // The merchant keeps a returned part during an appeal, even if the gateway does not repeat it.
   const returned = run.minor(returnedWhileOpen ?? known?.returned);
@@ -71,6 +78,7 @@ const describeOpening = (run: Reconciliation, dispute: ReportedDispute): EventDa
   };
 };
 
+/** Whether the dispute is stored as open with exactly these terms, so that there is nothing new to announce. */
 const isOpenOnTerms = (run: Reconciliation, terms: EventData<'payment.disputed'>): boolean => {
   const known = findDispute(run.payment, terms.disputeId);
   return (
@@ -98,7 +106,7 @@ export const bookLosses = (run: Reconciliation): void => {
   }
 };
 
-/** A bank can take the whole charge after a partial refund, but refunds never add up to more than their charge. */
+/** Refunds never add up to more than their charge. If 30.00 of 100.00 were refunded and the bank takes all 100.00, the loss is 70.00. */
 const sizeOfLoss = (run: Reconciliation, dispute: ReportedDispute): number => {
   const taken = run.minor(dispute.amount) - returnedOf(run, dispute);
   const notRefunded = run.minor(run.capture.amount) - refundedBeside(run, dispute);
@@ -113,6 +121,7 @@ const addLoss = (run: Reconciliation, { id }: ReportedDispute, size: number): vo
 
 const resizeLoss = (run: Reconciliation, loss: Refund, size: number): void => {
   run.resize(loss, size);
+  // As after a win, what the merchant regains of a surplus belongs to the customer.
   const hasRegainedSurplus = loss.isOfSurplus && size < run.minor(loss.amount) && run.left() > 0;
   if (hasRegainedSurplus) run.addRefund(`${loss.id}-won-${run.payment.version}`, run.format(run.left()), 'dispute_won');
 };
@@ -121,6 +130,7 @@ export const closeDispute = (run: Reconciliation, { type, dispute }: DisputeOutc
   const returned = type === 'win' ? 0 : returnedOf(run, dispute);
   const refundedBefore = type === 'first-loss' ? refundedBeside(run, dispute) : 0;
   const known = findDispute(run.payment, dispute.id);
+  // An admin is told when a dispute becomes lost or its amount grows, but not when the bank only returns a part.
   const opensCase = type !== 'win' && (known?.status !== 'lost' || Number(dispute.amount) > Number(known.amount));
   const data: EventData<'payment.dispute-closed'> = {
     ...describeDispute(run, dispute),
