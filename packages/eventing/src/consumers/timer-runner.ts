@@ -46,7 +46,7 @@ export class TimerRunner<Tx> {
         const ids = new Set(timers.map(({ id }) => id));
         const found = events.filter(({ id }) => ids.has(id));
         await transaction.call((tx) => {
-          // The guard fires a timer only when the handler sets or cancels that timer's own key, so even a repeating timer loses its row.
+          // The guard fires a timer only when the handler sets or cancels that timer's own key, which ends a repeating timer too.
           const guard = this.guardOf(timers, () => tx, { keepsRow: false });
           return handle(found, tx, guard);
         });
@@ -106,7 +106,7 @@ export class TimerRunner<Tx> {
     const { client, table, service } = this.options;
     const idOf = async (tx: Tx): Promise<string | undefined> =>
       (await client.queryIn<{ id: string }>(tx, { text: 'select pg_current_xact_id()::text as id' }))[0]?.id;
-    return async (tx, key) => {
+    return async (tx, key, keepsExisting = false) => {
       const timer = timers.find((one) => one.key === key);
       const own = ownTx();
       // There is nothing to guard if the call is for another key, or is made outside the handler's own transaction.
@@ -115,7 +115,9 @@ export class TimerRunner<Tx> {
       const isOtherTransaction = tx !== own && (await idOf(tx)) !== (await idOf(own).catch(() => undefined));
       if (isOtherTransaction) return true;
       await lockTimerKey(client, tx, service, key);
-      return fireTimers(client, tx, table, [{ ...timer, keepsRow, mayBeReplaced: false }]);
+      // `ifExists: 'keep'` leaves a repeating timer as it is, also when the timer's own handler makes the call.
+      const keepsRepeating = keepsExisting && Number(timer.repeats) === 1;
+      return fireTimers(client, tx, table, [{ ...timer, keepsRow: keepsRow || keepsRepeating, mayBeReplaced: false }]);
     };
   }
 }

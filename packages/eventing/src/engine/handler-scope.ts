@@ -5,7 +5,7 @@ import type { CloudEvent } from '../core/event.js';
  * Called before a timer's handler sets or cancels a timer, and may lock that key. Resolves with false if the call must do
  * nothing.
  */
-export type KeyGuard<Tx> = (tx: Tx, key: string) => Promise<boolean>;
+export type KeyGuard<Tx> = (tx: Tx, key: string, keepsExisting?: boolean) => Promise<boolean>;
 
 interface Scope {
   readonly owner: object;

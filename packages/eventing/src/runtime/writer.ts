@@ -82,7 +82,7 @@ export class Writer<Tx> {
   async setTimer(tx: Tx, timer: Omit<TimerToSet, 'id'>, consumer: string | undefined): Promise<void> {
     const { service, database, scope } = this.options;
     const { offsetMs } = this.options.clock;
-    if ((await scope.guard?.(tx, timer.key)) === false) return;
+    if ((await scope.guard?.(tx, timer.key, timer.keepsExisting)) === false) return;
     const row = { ...timer, id: newId(), metadata: { ...this.flow(), ...timer.metadata } };
     const transactionId = await setTimer(database, tx, { service, consumer, offsetMs }, row).catch(explainMissingSchema);
     this.notifyAfter(tx, { events: [], nextTimer: timer.due.getTime(), consumer, transactionId });

@@ -308,6 +308,21 @@ describe('A timer with cron', () => {
   );
 
   it(
+    "keeps repeating when its own handler sets its key with ifExists: 'keep'",
+    withServices(async (services) => {
+      const shop = services.open();
+      shop.consumer('work').on('due', async (event, tx) => {
+        await writeEffect(event, tx);
+        await shop.schedule(tx, { ...timer, inMs: 100 * hour, ifExists: 'keep' });
+      });
+      await shop.start();
+      await services.database.transaction((tx) => shop.schedule(tx, { ...timer, cron: hourly() }));
+      for (let run = 0; run < 3; run += 1) await shop.advance(hour);
+      expect([await services.effects(), await countOf(services, 'jobs')]).to.deep.equal([['a', 'a', 'a'], 1]);
+    }),
+  );
+
+  it(
     'ends when its handler cancels it, and refuses invalid times',
     withServices(async (services) => {
       const shop = services.open();
