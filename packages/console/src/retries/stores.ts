@@ -74,8 +74,16 @@ export const readRetries = async <More extends object = object>(
   const errorIds = rows.map(({ consumer, source, eventId }) =>
     source === null ? null : retryErrorId(consumer, { source, id: eventId }),
   );
-  if (errorIds.every((id) => id === null)) return rows;
-  const errors = await database
+  const errors = errorIds.some((id) => id !== null) ? await readErrors(database, errorIds) : [];
+  return rows.map(({ source: _source, ...retry }, index) => ({ ...(retry as Retry & More), ...errors[index] }));
+};
+
+/** One row for each id, with nulls where no error is stored. */
+const readErrors = (
+  database: ServiceDatabase,
+  errorIds: readonly (string | null)[],
+): Promise<readonly Pick<Retry, 'subject' | 'error'>[]> =>
+  database
     .query<Pick<Retry, 'subject' | 'error'>>({
       text: `select subject, error from unnest($1::uuid[]) with ordinality as wanted (id, number)
              left join lateral (select subject, error from eventing.letter_errors where id = wanted.id offset 0) stored on true
@@ -83,5 +91,3 @@ export const readRetries = async <More extends object = object>(
       values: [errorIds],
     })
     .catch(withoutAccess);
-  return rows.map((row, index) => ({ ...row, ...errors[index] }));
-};

@@ -74,6 +74,7 @@ describe('Waiting retries', () => {
       expect(all.map(({ subject }) => subject)).to.have.members(['A-1', 'A-2', 'A-3']);
       const retry = all.find(({ subject }) => subject === 'A-2');
       expect(retry).to.include({ consumer: 'billing.mail', type: 'invoice.sent', deliveries: 2 });
+      expect(retry).to.have.keys('consumer', 'eventId', 'type', 'subject', 'deliveries', 'firstFailedAt', 'due', 'error');
       expect(retry?.error).to.equal('Error: no address for A-2 in attempt 2\nsecond line');
       expect(Date.parse(retry?.due ?? '') - Date.now()).to.be.within(0.75 * hourMs, 1.2 * hourMs);
 
