@@ -14,7 +14,7 @@ import { removeSagas } from './features/sagas/stored-sagas.js';
 // The one place that registers the features with the runtime.
 
 export interface ServiceRuntimeOptions extends Omit<RuntimeOptions, 'consumers'> {
-  /** `schedules` need `places`. */
+  /** `schedules` need a consumer with slots (`places`). */
   readonly consumers: readonly (ConsumerInput & JobsOfConsumer & { readonly schedules?: readonly DeclaredSchedule[] })[];
   /** Receives the errors of sagas and tracked jobs. If it is absent, the service supports neither. */
   readonly onSagaError?: OnError;

@@ -76,14 +76,15 @@ const ending = new WeakSet<Executor>();
 
 const executorOf = (db: Executor): QueryExecutor => (db as unknown as { getExecutor(): QueryExecutor }).getExecutor();
 
+/** Calls `use` with `single`, a Kysely instance that sends all its statements on one connection. */
 const withConnection = <Tx, Result>(db: Database<Tx>, use: (single: Database<Tx>) => Promise<Result>): Promise<Result> =>
   (db as unknown as { connection(): { execute(work: typeof use): Promise<Result> } }).connection().execute(use);
 
 const transact = async <Tx extends Executor, Result>(single: Database<Tx>, work: (tx: Tx) => Promise<Result>) => {
-  let begun: Tx | undefined;
+  let begunTx: Tx | undefined;
   let failure: { readonly error: unknown } | undefined;
   const inTransaction = async (tx: Tx): Promise<Result> => {
-    begun = tx;
+    begunTx = tx;
     try {
       const result = await work(tx);
       const finish = (connection: Connection): Promise<unknown> => {
@@ -94,7 +95,7 @@ const transact = async <Tx extends Executor, Result>(single: Database<Tx>, work:
       return result;
     } catch (error) {
       ending.add(tx);
-      // Kysely would reject with the error of its ROLLBACK, if that fails.
+      // Keep the work's error, because Kysely replaces it with the error of its ROLLBACK if that fails too.
       failure = { error };
       throw error;
     }
@@ -102,9 +103,12 @@ const transact = async <Tx extends Executor, Result>(single: Database<Tx>, work:
   try {
     return await single.transaction().execute(inTransaction);
   } catch (error) {
-    // The transaction may still be open if its ROLLBACK has failed, or if something other than the server has failed its COMMIT.
-    const mayBeOpen = failure ? failure.error !== error : sqlStateOf(error) === '';
-    if (!begun || spoiled.has(begun) || mayBeOpen || isReadOnly(error)) await discard(single);
+    // After failed work, Kysely sends ROLLBACK and rethrows the work's error. So any other error is that of the ROLLBACK.
+    const hasRollbackFailed = failure !== undefined && failure.error !== error;
+    // If the work did not fail, BEGIN or COMMIT did. An error without an SQLSTATE is not the server's answer, so the outcome is unknown.
+    const isUnanswered = failure === undefined && sqlStateOf(error) === '';
+    const mayBeOpen = hasRollbackFailed || isUnanswered;
+    if (!begunTx || spoiled.has(begunTx) || mayBeOpen || isReadOnly(error)) await discard(single);
     throw failure ? failure.error : error;
   }
 };
@@ -118,10 +122,10 @@ const lend = <Tx extends Executor>(tx: Tx): Loan<Tx> => {
     if (isClosed) throw ended();
   };
 
-  // An open stream occupies the connection until it is read to its end. So `close` ends the stream, and `free` then gives the connection back.
-  async function* stream(chunks: AsyncGenerator, free: () => void): AsyncGenerator {
+  // An open stream occupies the connection until it is read to its end. So `close` ends the stream, and then releases the connection.
+  async function* stream(chunks: AsyncGenerator, releaseConnection: () => void): AsyncGenerator {
     check();
-    endStream = () => void chunks.return(undefined).then(free, free);
+    endStream = () => void chunks.return(undefined).then(releaseConnection, releaseConnection);
     for await (const chunk of chunks) {
       yield chunk;
       check();
@@ -129,10 +133,10 @@ const lend = <Tx extends Executor>(tx: Tx): Loan<Tx> => {
     check();
   }
 
-  const guard = (connection: Connection, free: () => void): Connection =>
+  const guard = (connection: Connection, releaseConnection: () => void): Connection =>
     new Proxy(connection, {
       get: (_, key) => {
-        if (key === 'streamQuery') return (...args: unknown[]) => stream(connection.streamQuery(...args), free);
+        if (key === 'streamQuery') return (...args: unknown[]) => stream(connection.streamQuery(...args), releaseConnection);
         const member: unknown = Reflect.get(connection, key);
         if (typeof member !== 'function') return member;
         return (...args: unknown[]): unknown => {
@@ -147,6 +151,7 @@ const lend = <Tx extends Executor>(tx: Tx): Loan<Tx> => {
   const guarded = executor.withConnectionProvider({
     provideConnection: (use, options) => {
       if (isClosed) return refuse();
+      // Kysely keeps the connection for this caller until the promise settles, so resolving it early releases the connection.
       const hold = (connection: Connection) =>
         new Promise((resolve, reject) => void use(guard(connection, () => resolve(undefined))).then(resolve, reject));
       return executor.provideConnection(hold, options);

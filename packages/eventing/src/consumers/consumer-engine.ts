@@ -35,14 +35,14 @@ export class ConsumerEngine {
     private readonly definition: ConsumerDefinition,
     private readonly options: Dependencies,
   ) {
-    const { places, policy } = definition;
-    this.concurrency = places?.concurrency ?? 1;
+    const { places: slotOptions, policy } = definition;
+    this.concurrency = slotOptions?.concurrency ?? 1;
     this.timerPriority = new TimerPriority(this.concurrency * policy.immediateTries);
     this.watchdog = this.createWatchdog();
     this.backpressure = this.createBackpressure();
     this.budget = this.createBudget();
     this.scheduler = this.createScheduler();
-    this.prefetch = places && new Prefetch(places, options.onChange);
+    this.prefetch = slotOptions && new Prefetch(slotOptions, options.onChange);
     this.slots = this.createSlots();
   }
 
@@ -92,7 +92,7 @@ export class ConsumerEngine {
   }
 
   private createBackpressure(): Backpressure {
-    const { name, rateLimit, events, places, lanes } = this.definition;
+    const { name, rateLimit, events, places: slotOptions, lanes } = this.definition;
     return new Backpressure({
       ...this.options,
       consumer: name,
@@ -101,16 +101,16 @@ export class ConsumerEngine {
       timerPriority: this.timerPriority,
       decode: events.decode,
       slots: () => this.slots,
-      sharesWork: places?.prefetch === undefined,
+      sharesWork: slotOptions?.prefetch === undefined,
       storesAll: lanes !== undefined,
     });
   }
 
   private createBudget(): ClaimBudget | undefined {
-    const { lanes, places } = this.definition;
-    if (!lanes || !places) return undefined;
+    const { lanes, places: slotOptions } = this.definition;
+    if (!lanes || !slotOptions) return undefined;
     return new ClaimBudget({
-      ...places,
+      ...slotOptions,
       slots: () => this.slots,
       scheduler: () => this.scheduler,
       onResume: () => this.options.loop.wake(),
@@ -137,10 +137,10 @@ export class ConsumerEngine {
   }
 
   private createSlots(): Slots | undefined {
-    const { places, batchBy } = this.definition;
-    if (!places || !this.prefetch) return undefined;
+    const { places: slotOptions, batchBy } = this.definition;
+    if (!slotOptions || !this.prefetch) return undefined;
     return new Slots({
-      ...places,
+      ...slotOptions,
       batchBy,
       scheduler: this.scheduler,
       prefetch: this.prefetch,

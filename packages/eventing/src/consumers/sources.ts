@@ -24,15 +24,18 @@ export interface ConsumerDefinition {
   readonly policy: RetryPolicy;
   readonly inbox: Pick<Inbox, 'countTry' | 'forgetTries'>;
   readonly events: Work;
-  /** Handles a timer and deletes it. Needs `places`. */
+  /**
+   * The consumer's slots, in which handlers that can be slow run concurrently. Without slots, one batch runs after another, as the
+   * shop's event-sourced services require.
+   */
+  readonly places?: PrefetchOptions;
+  /** Handles a timer and deletes it. Needs slots (`places`). */
   readonly timers?: Work | undefined;
   /** Like `timers`, for a named consumer. */
   readonly namedTimers?: Work | undefined;
   /** The types of the named timers that are deadlines for events. See `CatchUp`. */
   readonly deadlineTypes?: readonly string[];
-  /** The consumer's slots, for handlers that can be slow. Without slots, one batch runs after another, as the shop's event-sourced services require. */
-  readonly places?: PrefetchOptions;
-  /** Needs `places`. */
+  /** Needs slots (`places`). */
   readonly batchBy?: readonly string[] | undefined;
   readonly ordered?: boolean;
   readonly exchange?: string | undefined;
@@ -44,10 +47,10 @@ export interface ConsumerDefinition {
   /** See `SchedulerOptions`. */
   readonly defersTimeouts?: boolean;
   readonly throttleAfter?: number;
-  /** Needs `places`. */
+  /** Needs slots (`places`). */
   readonly rateLimit?: RateLimit | undefined;
   /**
-   * If present, all messages wait in eventing.jobs, and are claimed by group and priority (see queue/lanes.ts). Needs `places`.
+   * If present, all messages wait in eventing.jobs, and are claimed by group and priority (see queue/lanes.ts). Needs slots (`places`).
    */
   readonly lanes?: Pick<ConsumerOptions, 'group' | 'priorityBy' | 'trackJobs'> | undefined;
 }
@@ -108,7 +111,10 @@ export const sourcesOf = (
   { definition, process, processorOf, expect, onError }: ConsumerContext,
   { extensions, loop, budget, wake, readsOrdered, postponed, catchUp, onTimerFailure }: SourcesOptions,
 ): readonly WorkSource[] => {
-  const { patterns, ordered, timers, namedTimers, lanes, places } = definition;
+  const { patterns, ordered, timers, namedTimers, lanes, places: slots } = definition;
+  // The wake-up 'queue' goes to the one table in which this consumer expects its new events. The other table relies on polling.
+  const tableOfNewEvents = ordered ? orderedTable : eventsTable;
+  const wakeUpOf = (table: QueueTable): WorkSource['wakesOn'] => (table === tableOfNewEvents ? 'queue' : undefined);
   const storeOf = ({ decode }: Work, { isTimers }: { readonly isTimers: boolean }): WorkSource['createStore'] => {
     if (!lanes || !budget) return undefined;
     return (options) =>
@@ -116,18 +122,19 @@ export const sourcesOf = (
         loop,
         group: lanes.group,
         priorityBy: lanes.priorityBy,
-        batchSize: places?.batchSize ?? 1,
+        batchSize: slots?.batchSize ?? 1,
         isTimers,
         hasUniqueIds: !isTimers && Boolean(lanes.trackJobs),
         subjectLimits: budget.subjectLimits,
         decode,
         onReady: () => wake(options.table),
+        // A group's events and timers share its limits. This claim has let the other kind go first, so wake the reader of that kind.
         onYield: () => wake(isTimers ? eventsTable : namedTimersTable),
         onError,
       });
   };
-  const added = extensions.flatMap(({ sources }) => sources);
-  if (patterns.length === 0) return added;
+  const sourcesOfFeatures = extensions.flatMap(({ sources }) => sources);
+  if (patterns.length === 0) return sourcesOfFeatures;
   const sources: WorkSource[] = [];
   if (timers)
     sources.push({
@@ -158,18 +165,18 @@ export const sourcesOf = (
     table: eventsTable,
     process: extensions.reduce((inner, { aroundEvents }) => aroundEvents?.(inner) ?? inner, process),
     createStore: storeOf(definition.events, { isTimers: false }),
-    wakesOn: ordered ? undefined : 'queue',
+    wakesOn: wakeUpOf(eventsTable),
     onClaimed: ({ claimedUpTo }) => postponed.reach(claimedUpTo),
   });
   if (readsOrdered)
     sources.push({
       table: orderedTable,
       process,
-      wakesOn: ordered ? 'queue' : undefined,
+      wakesOn: wakeUpOf(orderedTable),
       // Once an event is done, or a job had no message to handle, the next event of the subject may be due.
       onSettled: ({ message }, outcome) => {
         if (!message || outcome.type === 'done') expect(orderedTable);
       },
     });
-  return [...sources, ...added];
+  return [...sources, ...sourcesOfFeatures];
 };

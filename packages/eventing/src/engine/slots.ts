@@ -235,14 +235,14 @@ export class Slots implements Load {
       const ready = timers.length > 0 && (events.length === 0 || timerPriority.favoursTimers) ? timers : events;
       this.lacksMemory = !this.bytes.running.admits(this.subjects.get(ready[0] ?? '')?.[0]?.task.message.body.length ?? 0);
       if (this.lacksMemory) return runningBytes.whenFree(this.fillNow);
-      const taken = this.take(ready);
-      this.occupied.add(taken);
-      this.bytes.running.add(taken.bytes);
-      const [first] = taken.tasks;
-      if (first && batchSize === 1) first.reserveNext = (test) => this.reserveNext(taken, first, test);
-      scheduler.run(taken.tasks).then(
-        () => this.free(taken),
-        (error: unknown) => this.fail(taken, error),
+      const slot = this.take(ready);
+      this.occupied.add(slot);
+      this.bytes.running.add(slot.bytes);
+      const [first] = slot.tasks;
+      if (first && batchSize === 1) first.reserveNext = (test) => this.reserveNext(slot, first, test);
+      scheduler.run(slot.tasks).then(
+        () => this.free(slot),
+        (error: unknown) => this.fail(slot, error),
       );
     }
   }
@@ -250,43 +250,43 @@ export class Slots implements Load {
   /** Takes the messages for one slot. All slots of the process share the memory budget of one batch, but each can always take one message. */
   private take(ready: string[]): Slot {
     const { batchSize, scheduler } = this.options;
-    const taken: Slot = { tasks: [], subjects: [], takenAt: performance.now(), bytes: 0, group: undefined };
-    const isOfGroup = ({ group }: Waiting): boolean => taken.tasks.length === 0 || group === taken.group;
+    const slot: Slot = { tasks: [], subjects: [], takenAt: performance.now(), bytes: 0, group: undefined };
+    const isOfGroup = ({ group }: Waiting): boolean => slot.tasks.length === 0 || group === slot.group;
     const fits = ({ task }: Waiting): boolean => {
-      if (taken.tasks.length === 0) return true;
-      const bytes = taken.bytes + task.message.body.length;
+      if (slot.tasks.length === 0) return true;
+      const bytes = slot.bytes + task.message.body.length;
       const hasMemory = runningBytes.used + bytes <= maxBatchBytes || this.bytes.running.bytes + bytes <= smallBytes;
-      return taken.tasks.length < batchSize && task.work === taken.tasks[0]?.task.work && hasMemory;
+      return slot.tasks.length < batchSize && task.work === slot.tasks[0]?.task.work && hasMemory;
     };
     // Subjects of other groups are skipped, and keep their turn.
     let skipped = 0;
     for (;;) {
       const subject = ready[skipped];
       const list = subject === undefined ? undefined : this.subjects.get(subject);
-      if (subject === undefined || !list || (list[0] && !fits(list[0]))) return taken;
+      if (subject === undefined || !list || (list[0] && !fits(list[0]))) return slot;
       if (list[0] && !isOfGroup(list[0])) {
         skipped += 1;
         continue;
       }
       if (skipped === 0) ready.shift();
       else ready.splice(skipped, 1);
-      taken.subjects.push(subject);
+      slot.subjects.push(subject);
       for (let next = list[0]; next && fits(next) && isOfGroup(next); next = list[0]) {
-        taken.group = next.group;
+        slot.group = next.group;
         list.shift();
         const task = this.leave(next);
         const decoded = next.decoded ?? scheduler.inFlight.decodeOrSettle(task);
-        if (decoded) taken.tasks.push(decoded);
-        taken.bytes += task.message.body.length;
+        if (decoded) slot.tasks.push(decoded);
+        slot.bytes += task.message.body.length;
       }
     }
   }
 
   /** Implements `ReserveNext` for a slot that is handling `present`. It reserves nothing while timers wait or the consumer is saturated. */
-  private reserveNext(taken: Slot, present: DecodedTask, test: MessageTest): CloudEvent | undefined {
+  private reserveNext(slot: Slot, present: DecodedTask, test: MessageTest): CloudEvent | undefined {
     const { timers, events } = this.ready;
     const [subject] = events;
-    if (subject === undefined || timers.length > 0 || this.isSaturated || this.reserved.has(taken)) return undefined;
+    if (subject === undefined || timers.length > 0 || this.isSaturated || this.reserved.has(slot)) return undefined;
     const next = this.subjects.get(subject)?.[0];
     if (!next?.decoded || next.wasReserved || next.task.work !== present.task.work) return undefined;
     if (!test(present.task.message, present.event) || !test(next.task.message, next.decoded.event)) return undefined;
@@ -294,27 +294,27 @@ export class Slots implements Load {
     events.shift();
     next.wasReserved = true;
     const expiry = setTimeout(() => {
-      this.endReservation(taken);
+      this.endReservation(slot);
       this.fill();
     }, reservationMs);
-    this.reserved.set(taken, { subject, expiry });
+    this.reserved.set(slot, { subject, expiry });
     return next.decoded.event;
   }
 
   /** Puts the subject first in line again. */
-  private endReservation(taken: Slot): void {
-    const reservation = this.reserved.get(taken);
+  private endReservation(slot: Slot): void {
+    const reservation = this.reserved.get(slot);
     if (!reservation) return;
     clearTimeout(reservation.expiry);
-    this.reserved.delete(taken);
+    this.reserved.delete(slot);
     this.ready.events.unshift(reservation.subject);
   }
 
-  private free(taken: Slot): void {
-    const { tasks, subjects, takenAt, bytes } = taken;
+  private free(slot: Slot): void {
+    const { tasks, subjects, takenAt, bytes } = slot;
     const { prefetch, onSaturation, onFinished } = this.options;
-    this.occupied.delete(taken);
-    this.endReservation(taken);
+    this.occupied.delete(slot);
+    this.endReservation(slot);
     onFinished?.(tasks.length, performance.now() - takenAt);
     for (const { task, event } of tasks)
       // Later messages of the subject must not overtake one that has waited for too long.
@@ -332,9 +332,9 @@ export class Slots implements Load {
     if (tasks.length > 0) prefetch.count(tasks.length, this);
   }
 
-  private fail(taken: Slot, error: unknown): void {
+  private fail(slot: Slot, error: unknown): void {
     this.options.onError(error);
-    for (const { task } of taken.tasks) this.options.scheduler.inFlight.settle(task, release);
-    this.free(taken);
+    for (const { task } of slot.tasks) this.options.scheduler.inFlight.settle(task, release);
+    this.free(slot);
   }
 }

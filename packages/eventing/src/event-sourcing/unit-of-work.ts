@@ -121,39 +121,42 @@ export class PostgresUnitOfWork extends Inbox {
     triesOf: (event: CloudEvent) => number = firstAttempt,
   ): Promise<readonly CloudEvent[]> {
     // Events that failed, and later events of their subjects. They are left out from now on, and returned.
-    const remaining = new Set<CloudEvent>();
+    const excluded = new Set<CloudEvent>();
     for (let readsInbox = false; ; readsInbox = true) {
-      const failed = new Set<CloudEvent>();
+      // What this pass adds to `excluded`, unless it turns out to be a duplicate.
+      const failedInPass = new Set<CloudEvent>();
       try {
         await this.run(async (transaction) => {
-          failed.clear();
-          const rest = events.filter((event) => !remaining.has(event));
-          const fresh = withoutRepeats(rest, readsInbox || transaction.isRepeated ? await this.handledBefore(rest) : []);
+          failedInPass.clear();
+          const included = events.filter((event) => !excluded.has(event));
+          const inInbox = readsInbox || transaction.isRepeated ? await this.handledBefore(included) : [];
+          const toHandle = withoutRepeats(included, inInbox);
           // A timer needs no inbox record, because deleting its row ensures that it is handled once.
-          const messages = fresh.filter(({ source }) => source !== timerSource);
+          const messages = toHandle.filter(({ source }) => source !== timerSource);
           transaction.handled.push(...messages.map((event) => handledEvent(event, triesOf(event))));
-          const handleInOrder = async (group: readonly CloudEvent[]): Promise<void> => {
-            const left = new Set(group);
+          const handleInOrder = async (eventsOfSubject: readonly CloudEvent[]): Promise<void> => {
+            const unfinished = new Set(eventsOfSubject);
             try {
-              for (const event of group) {
+              for (const event of eventsOfSubject) {
                 await this.ambient.run({ transaction, cause: event }, () => handle(event));
-                left.delete(event);
+                unfinished.delete(event);
               }
             } finally {
-              for (const event of left) failed.add(event);
+              for (const event of unfinished) failedInPass.add(event);
             }
           };
-          const results = await Promise.allSettled([...groupBy(fresh, ({ subject }) => subject).values()].map(handleInOrder));
+          const results = await Promise.allSettled([...groupBy(toHandle, ({ subject }) => subject).values()].map(handleInOrder));
           for (const result of results) if (result.status === 'rejected') throw result.reason;
         });
-        return events.filter((event) => remaining.has(event));
+        return events.filter((event) => excluded.has(event));
       } catch (error) {
         // No event is to blame for an outage or a failed commit.
-        if (isOutage(error) || failed.size === 0) throw error;
+        if (isOutage(error) || failedInPass.size === 0) throw error;
         // A handler may fail because its event is a duplicate. That failure does not count, and the next pass skips the event.
-        const failedAndNew = withoutRepeats([...failed], await this.handledBefore([...failed]));
-        if (events.length === 1 && failedAndNew.length === 1) throw error;
-        for (const event of failedAndNew) remaining.add(event);
+        const toExclude = withoutRepeats([...failedInPass], await this.handledBefore([...failedInPass]));
+        // If the only event of the call has failed, the caller gets its error instead of the event.
+        if (events.length === 1 && toExclude.length === 1) throw error;
+        for (const event of toExclude) excluded.add(event);
       }
     }
   }

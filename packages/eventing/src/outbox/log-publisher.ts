@@ -184,8 +184,8 @@ export class LogPublisher {
     const entries = page.entries.filter(({ position, event }) => !held.has(position) && !this.refusals.unstoredOf(event.subject));
     if (entries.length === 0) return undefined;
     const mayMoveCheckpoint = this.hasOnlyTables && this.prefix.span === 0 && entries.length + held.size === page.entries.length;
-    const fenceOf = (isWhole: boolean) => (parameter: Parameter) =>
-      lease.renewal(parameter, mayMoveCheckpoint && isWhole ? page.reached : undefined);
+    const fenceOf = (hasNoRefusals: boolean) => (parameter: Parameter) =>
+      lease.renewal(parameter, mayMoveCheckpoint && hasNoRefusals ? page.reached : undefined);
     const events = entries.map(({ event }) => event);
     const copied = await tables.copy(events, page.beside, fenceOf);
     if (!copied) throw new LeaseLost();

@@ -14,10 +14,10 @@ export type Copied = RefusedEvent | readonly string[];
 export interface TableBus extends EventBus {
   /** SQL: a text that changes whenever a subscription does. */
   readonly revision: (parameter: Parameter) => string;
-  /** Copies events to their queues. `isWhole` tells `fenceOf` that no event was refused. Resolves with undefined if the fence fails. */
+  /** Copies events to their queues. `hasNoRefusals` tells `fenceOf` that no event was refused. Resolves with undefined if the fence fails. */
   copy(
     events: readonly CloudEvent[],
     revision?: string,
-    fenceOf?: (isWhole: boolean) => Fence,
+    fenceOf?: (hasNoRefusals: boolean) => Fence,
   ): Promise<readonly Copied[] | undefined>;
 }

@@ -58,7 +58,7 @@ export class HandlerInbox<Tx> {
   /** Resolves with the suffixes for which the event has a record. Rejects if the database is read-only, so that no handler starts. */
   readonly findRecords = batched(
     async (wanted: readonly { readonly event: CloudEvent; readonly suffixes: readonly string[] }[]) => {
-      const rows = wanted.map(({ event, suffixes }, place) => ({ place, suffixes, ...storedKeyOf(event) }));
+      const rows = wanted.map(({ event, suffixes }, index) => ({ place: index, suffixes, ...storedKeyOf(event) }));
       const found = await this.options.database
         .query<{ place: number | string; suffix: string }>({
           name: 'find-records',
@@ -70,8 +70,8 @@ export class HandlerInbox<Tx> {
           values: [this.options.consumer, JSON.stringify(rows)],
         })
         .catch(throwOutage);
-      const byPlace = groupBy(found, ({ place }) => Number(place));
-      return wanted.map((_, place): readonly string[] => byPlace.get(place)?.map(({ suffix }) => suffix) ?? []);
+      const byIndex = groupBy(found, ({ place }) => Number(place));
+      return wanted.map((_, index): readonly string[] => byIndex.get(index)?.map(({ suffix }) => suffix) ?? []);
     },
   );
 

@@ -19,7 +19,10 @@ export interface InboxOptions<Tx> {
 }
 
 type Key = Pick<CloudEvent, 'source' | 'id'>;
-/** A row that `insertRecords` returns. It lacks `source` and `id` if the statement had only one record. */
+/**
+ * A row that the statement of `insertRecords` returns for each record that it has added. The type is exact only for several records: the
+ * statement for a single record does not select `source` and `id`, so read them only if you passed more than one.
+ */
 export type Added = Key & { readonly role: string; readonly isolation: string };
 
 export interface InboxRecord extends Key {
@@ -31,6 +34,11 @@ export interface InboxRecord extends Key {
 export const storedKeyOf = ({ source, id }: Key): Key => ({ source: storable(source), id: storable(id) });
 const textOf = ({ source, id }: Key): string => `${source}\0${id}`;
 
+/**
+ * Usually an event has one record, under its own id. But handlers that do not share a transaction commit separately, so each gets a
+ * record of its own, and a retry skips those that have succeeded. `suffix` tells these records apart: for the event `42`, the first
+ * handler of `order.*` has the id `42 order.* rank 0`. See `findPendingHandlers`.
+ */
 export const recordOf = (event: CloudEvent, tries: number, suffix = ''): InboxRecord => {
   const time = Date.parse(event.time);
   return {
@@ -41,13 +49,14 @@ export const recordOf = (event: CloudEvent, tries: number, suffix = ''): InboxRe
   };
 };
 
+/** One record for each suffix. For example, the last handler of an event adds its own record and that of the whole event. */
 export const recordsOf = (attempt: Attempt, event: CloudEvent, suffixes: readonly string[]): readonly InboxRecord[] =>
   suffixes.map((suffix) => recordOf(event, attempt.numberOf(event), suffix));
 
 /** The events that have one of these keys. If a batch contains an event twice, only the first copy is returned. */
 export const firstWithKeys = (events: readonly CloudEvent[], keys: readonly Key[]): readonly CloudEvent[] => {
-  const left = new Set(keys.map(textOf));
-  return events.filter((event) => left.delete(textOf(storedKeyOf(event))));
+  const unmatchedKeys = new Set(keys.map(textOf));
+  return events.filter((event) => unmatchedKeys.delete(textOf(storedKeyOf(event))));
 };
 
 /** PostgreSQL's own limit is this much longer than `timeoutMs`, so that the library usually ends the transaction first. */

@@ -103,10 +103,10 @@ export class Transactions<Tx> {
       return transaction.result as Result;
     } finally {
       this.open.delete(transaction);
-      const next = transaction.isGivenUp || transaction.isTagRetired ? newTag() : tag;
-      const waiting = this.waiting.shift();
-      if (waiting) waiting(next);
-      else this.freeTags.push(next);
+      const freeTag = transaction.isGivenUp || transaction.isTagRetired ? newTag() : tag;
+      const giveToWaiter = this.waiting.shift();
+      if (giveToWaiter) giveToWaiter(freeTag);
+      else this.freeTags.push(freeTag);
     }
   }
 
@@ -182,7 +182,9 @@ export class Transactions<Tx> {
   /** Ends a failed transaction, and resolves with the error of its attempt. */
   private async endAndExplain(transaction: WatchedTransaction<Tx>, attempt: Attempt, error: unknown): Promise<unknown> {
     const { phase, silence, failure, handlerMs, loss, hasLastStepFailed } = transaction;
-    const wasBusy = (transaction.isGivenUp || loss !== undefined) && (await this.end(transaction, attempt));
+    const mayBeOpenOnServer = transaction.isGivenUp || loss !== undefined;
+    // Whether a statement was still running on the server, and had to be cancelled.
+    const wasBusy = mayBeOpenOnServer && (await this.end(transaction, attempt));
     if (attempt.reason) return attempt.reason;
     // No answer means an outage, unless a statement that the failed handler has left running was holding up the rollback.
     const wasHeldUpByHandler = failure && wasBusy;
@@ -208,19 +210,20 @@ export class Transactions<Tx> {
     const isBookkeepingFailure = hasLastStepFailed && !cannotCommit(cause) && (!isLost || isRefusedStatement(cause));
     if (isBookkeepingFailure) return new BookkeepingFailed(cause);
     // A lost connection is the handler's own failure only if the handler ran into a transaction timeout.
-    const own = isLost ? await this.explainTimeout(handlerMs, loss ?? cause) : cause;
-    if (isLost && !own) return new ConnectionLost(handlerMs, sqlStateOf(cause) ? cause : (loss ?? cause));
+    const ownError = isLost ? await this.explainTimeout(handlerMs, loss ?? cause) : cause;
+    if (isLost && !ownError) return new ConnectionLost(handlerMs, sqlStateOf(cause) ? cause : (loss ?? cause));
     attempt.hasFailedByItself = true;
     // When COMMIT is refused, Drizzle's message has only the SQL, so add the server's reason.
-    const hidesReason = phase === 'commit' && !isLost && isRefusedCommit(own) && !String(own).includes(messageOf(own));
-    return hidesReason ? new Error(`COMMIT failed: ${messageOf(own)}`, { cause: own }) : own;
+    const hidesReason =
+      phase === 'commit' && !isLost && isRefusedCommit(ownError) && !String(ownError).includes(messageOf(ownError));
+    return hidesReason ? new Error(`COMMIT failed: ${messageOf(ownError)}`, { cause: ownError }) : ownError;
   }
 
   /** Returns an error if the handler exceeded one of PostgreSQL's transaction timeouts. Not all clients pass on the server's reason. */
   private async explainTimeout(handlerMs: number, cause: unknown): Promise<Error | undefined> {
     const ran = `the handler ran for ${Math.round(handlerMs)} ms, and PostgreSQL has ended its transaction`;
-    const named = timeoutSettings[sqlStateOf(cause)];
-    if (named) return new Error(`${ran}: see ${named}`, { cause });
+    const settingName = timeoutSettings[sqlStateOf(cause)];
+    if (settingName) return new Error(`${ran}: see ${settingName}`, { cause });
     const [limit] = await this.database
       .query<{ name: string; setting: string }>({
         text: `select name, setting from pg_catalog.pg_settings where name in ('idle_in_transaction_session_timeout', 'transaction_timeout')

@@ -224,8 +224,8 @@ export class ClaimLoop {
     });
     const ended = performance.now();
     if (isThorough) this.thoroughAt = Math.min(began + thoroughShare * (ended - began), ended + longestThoroughPauseMs);
-    for (const { place, due, ms } of rows) {
-      const source = sources[Number(place) - 1];
+    for (const { place: ordinal, due, ms } of rows) {
+      const source = sources[Number(ordinal) - 1];
       source?.found?.(Number(due), Number(ms));
       if (source) this.expect(source, Math.ceil(Number(ms)));
     }

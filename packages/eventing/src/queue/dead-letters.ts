@@ -54,11 +54,15 @@ export const moveLettersToJobs = async (
   edited?: Uint8Array,
 ): Promise<number> => {
   const { eventId = null, type = null, subject = null } = edited ? identityOf(edited) : {};
-  // Earlier releases stored no envelope, so one is built for their letters. `earlier` is then appended as text, in place of the
-  // closing brace, because PostgreSQL's JSON functions refuse an envelope that contains NUL.
-  const envelope = `coalesce(envelope, case when type is not null then json_build_object('envelope', json_build_object(
+  // The column `envelope` holds a JSON object as text. A letter has `{"envelope":…}` there, with the exchange, routing key and properties
+  // of its message. The job needs `{"envelope":…,"earlier":…}`, which adds the earlier failures.
+  // Earlier releases left the column null, so the object is built for their letters.
+  const letterJson = `coalesce(envelope, case when type is not null then json_build_object('envelope', json_build_object(
     'exchange', '', 'routingKey', type, 'properties', json_strip_nulls(json_build_object('messageId', event_id, 'type', type))))::text end)`;
-  const earlier = `json_build_object('tries', tries, 'firstFailedAt', floor(extract(epoch from first_failed_at) * 1000), 'letterId', letter_id)`;
+  const earlierJson = `json_build_object('tries', tries, 'firstFailedAt', floor(extract(epoch from first_failed_at) * 1000), 'letterId', letter_id)`;
+  // The key is appended as text, because PostgreSQL's JSON functions refuse an envelope that contains NUL. So the closing brace becomes
+  // a comma: `{"envelope":…}` turns into `{"envelope":…,`, and null or `{}` into `{`.
+  const unclosedLetterJson = `coalesce(left(nullif(${letterJson}, '{}'), -1) || ',', '{')`;
   const rows = await database.query<{ id: string; tracks: number | string }>({
     text: `with moved as (
              delete from eventing.dead_letters where service = $1::text and letter_id = any (${arrayIn('$2', 'uuid')}) returning *)
@@ -66,7 +70,7 @@ export const moveLettersToJobs = async (
            select service, now() + row_number() over (order by id) * interval '1 microsecond',
              coalesce($4::text, event_id, ''), coalesce($5::text, type, ''), coalesce($6::text, subject, ''),
              coalesce(decode($3::text, 'base64'), body),
-             coalesce(left(nullif(${envelope}, '{}'), -1) || ',', '{') || '"earlier":' || ${earlier}::text || '}'
+             ${unclosedLetterJson} || '"earlier":' || ${earlierJson}::text || '}'
            from moved returning id::text as id, (to_regclass('eventing.job_results') is not null)::integer as tracks`,
     values: [
       consumer,
@@ -75,8 +79,10 @@ export const moveLettersToJobs = async (
       ...[eventId, type, subject].map((text) => text && storable(text)),
     ],
   });
-  // `getJob` finds a job by its source, which only the record of its failure has. The console also works on schemas without that table.
-  if (Number(rows[0]?.tracks) === 1)
+  // The console also works on schemas without eventing.job_results, the table of tracked jobs. `tracks` is 1 if that table exists.
+  const hasJobResultsTable = Number(rows[0]?.tracks) === 1;
+  // `getJob` finds a job by its source. A letter has no column for it, so it is copied from the record of the job's failure.
+  if (hasJobResultsTable)
     await database.query({
       text: `update eventing.jobs
              set source = (select source from eventing.job_results where event_id = jobs.event_id and consumer = jobs.consumer and state = 'failed' limit 1)

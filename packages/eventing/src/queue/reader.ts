@@ -332,13 +332,13 @@ export class QueueReader implements Source {
     // Timers and runs of schedules never came through a broker, so their dead letters stay in the database.
     const broker = message.envelope?.kind ? undefined : options.broker?.();
     const write = <Result>(work: () => Promise<Result>): Promise<Result> => this.storeFailure('the dead letters', work);
-    const kept = { job, state: stateOf({ attempts: attemptsAfter(message, outcome) }), error: failure.error };
-    const failed = { ...kept, isFailure: true, endsAnyClaim };
-    if (afterLastFailure === 'hold') return write(() => store.defer({ ...failed, ms: Infinity }));
+    const stateAndError = { job, state: stateOf({ attempts: attemptsAfter(message, outcome) }), error: failure.error };
+    const countedFailure = { ...stateAndError, isFailure: true, endsAnyClaim };
+    if (afterLastFailure === 'hold') return write(() => store.defer({ ...countedFailure, ms: Infinity }));
     const { beforeDeadLetter } = options;
     // The row names its dead letter first, so that a redrive finds it. It keeps its claim, so that a crash leaves no held row without a letter.
     const letterId = afterLastFailure === 'dead-letter' ? undefined : randomUUID();
-    const isOurs = await write(() => store.defer({ ...failed, ms: claimMs, keepsClaim: true, letterId }));
+    const isOurs = await write(() => store.defer({ ...countedFailure, ms: claimMs, keepsClaim: true, letterId }));
     if (!isOurs) return undefined;
     if (beforeDeadLetter && !(await write(() => beforeDeadLetter(message, failure))))
       return this.repeat(() => store.complete(job));
@@ -353,7 +353,9 @@ export class QueueReader implements Source {
           storeDeadLetter(options.database, options.consumer, message, letter),
       ),
     );
-    return letterId ? write(() => store.defer({ ...kept, ms: Infinity, letterId })) : this.repeat(() => store.complete(job));
+    return letterId
+      ? write(() => store.defer({ ...stateAndError, ms: Infinity, letterId }))
+      : this.repeat(() => store.complete(job));
   }
 
   /** Like `repeat`, and `problems` shows it while the failure cannot be stored. */

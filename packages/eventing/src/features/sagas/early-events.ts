@@ -118,11 +118,11 @@ export class EarlyEvents {
     for (const event of offered) event.status = 'waiting';
   }
 
-  /** Offers the first events that the current step handles. `hasMoved` means that an event has taken effect, so the next one is due now. */
-  async offerNext(takes: (type: string) => boolean, hasMoved: boolean): Promise<void> {
+  /** Offers the first events that the current step handles. If a handler has just run, the next event is due now. */
+  async offerNext(takes: (type: string) => boolean, hasHandlerRun: boolean): Promise<void> {
     const next = this.events.filter(({ type, status }) => status !== 'failed' && takes(type)).slice(0, offeredAhead);
     for (const [index, event] of next.entries())
-      if (event.status === 'waiting' || (index === 0 && hasMoved)) await this.offer(event, index);
+      if (event.status === 'waiting' || (index === 0 && hasHandlerRun)) await this.offer(event, index);
   }
 
   async offer(early: EarlyEvent, ahead: number): Promise<void> {

@@ -55,14 +55,14 @@ export const takeStep = async <Tx>(
   const purpose = (['deadline', 'fail', 'offer'] as const).find(
     (one) => source === timerSource && String(timerkey).startsWith(keyPrefixOf(consumer, one)),
   );
-  const starts = saga.handlerOf(notStarted, type) !== undefined;
+  const canStartSaga = saga.handlerOf(notStarted, type) !== undefined;
   const needsHandler = purpose !== 'deadline' && purpose !== 'fail';
-  if (needsHandler && !starts && !saga.awaits(type)) throw unknownToInstance(`no handler for "${type}"`);
+  if (needsHandler && !canStartSaga && !saga.awaits(type)) throw unknownToInstance(`no handler for "${type}"`);
   checkSubject(subject);
   const statements: Queryable = { query: (statement) => service.database.queryIn(tx, statement) };
   const key = { consumer, subject };
   // Most starts find no row, so they go straight to the insert. Other events look for the row first. The saga's own timers never insert one.
-  const found = purpose || !starts ? await lockSaga(statements, key) : undefined;
+  const found = purpose || !canStartSaga ? await lockSaga(statements, key) : undefined;
   const row = found ?? (purpose ? undefined : await lockOrInsertSaga(statements, key));
   if (!row) return;
   const step = new Step(saga, service, { event, tx, context, statements, row });
@@ -227,8 +227,8 @@ class Step<Tx> {
     );
   }
 
-  /** Offers the early events that the step takes, and writes the row. `hasMoved` means that a handler has just run. */
-  private async save(change: SagaChange, hasMoved = false): Promise<void> {
+  /** Offers the early events that the step takes, and writes the row. */
+  private async save(change: SagaChange, hasHandlerRun = false): Promise<void> {
     const { saga, early } = this;
     const { row, statements } = this.locked;
     const step = change.step?.name ?? row.step;
@@ -238,7 +238,7 @@ class Step<Tx> {
       const takes = (type: string): boolean => saga.handlerOf(step, type) !== undefined || !saga.awaits(type);
       if (change.step) await early.withdrawOffers();
       if (isEnd(step)) ignored += await early.remove(({ type }) => !takes(type));
-      await early.offerNext(takes, hasMoved);
+      await early.offerNext(takes, hasHandlerRun);
     }
     await saveSaga(statements, row, { ...change, ignored, hasEvents: !early.isEmpty });
   }

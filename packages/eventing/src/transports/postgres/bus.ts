@@ -49,30 +49,37 @@ export class PostgresBus extends EventBus implements TableBus {
   readonly revision = (parameter: Parameter): string => revisionOfQueues(this.options.namespace, parameter);
 
   /**
-   * Copies events to their queues, in one statement with the caller's fence (see `Fence`). Resolves with undefined if the fence
-   * fails. If `encode` refuses an event, the later events of its subject are refused too. Beside a broker, no statement is sent
-   * unless a queue needs a copy.
+   * Copies events to their queues, in one statement with the caller's fence (see `Fence`). If `encode` refuses an event, the
+   * later events of its subject are refused too. `fenceOf` learns whether any was refused, because the relay must not move its checkpoint
+   * past such an event. Beside a broker, no statement is sent unless a queue needs a copy.
+   *
+   * Resolves with one of:
+   * - one entry per event, in their order: its refusal, or the ids of the queues that received it. This is the usual case.
+   * - an empty array, if this bus runs beside a broker and has no queues to fill.
+   * - undefined, if the fence has failed, so that nothing was stored.
    */
   async copy(
     events: readonly CloudEvent[],
     revision?: string,
-    fenceOf?: (isWhole: boolean) => Fence,
+    fenceOf?: (hasNoRefusals: boolean) => Fence,
   ): Promise<readonly Copied[] | undefined> {
     const { isBesideBroker = false, encode, onUnrouted } = this.options;
     const queues = (await this.queuesAt(revision)).filter(({ hasBroker }) => !(isBesideBroker && hasBroker));
     if (isBesideBroker && queues.length === 0) return [];
-    const refusals = new Map<string, RefusedEvent>();
-    const routed = events.map((event) => {
-      const message = refusals.get(event.subject) ?? routedMessageOf(event, this.exchange, encode);
+    const refusalsBySubject = new Map<string, RefusedEvent>();
+    const copiesAndRefusals = events.map((event) => {
+      const message = refusalsBySubject.get(event.subject) ?? routedMessageOf(event, this.exchange, encode);
       if (!(message instanceof RefusedEvent)) return { event, message, queues: this.matching(queues, message) };
-      refusals.set(event.subject, message);
+      refusalsBySubject.set(event.subject, message);
       return message;
     });
-    const copies = routed.filter((copy): copy is Exclude<typeof copy, RefusedEvent> => !(copy instanceof RefusedEvent));
-    const isNeeded = !isBesideBroker || copies.some((copy) => copy.queues.length > 0);
-    if (isNeeded && !(await this.storeAndAnnounce(copies, fenceOf?.(refusals.size === 0)))) return undefined;
+    const copies = copiesAndRefusals.filter(
+      (entry): entry is Exclude<typeof entry, RefusedEvent> => !(entry instanceof RefusedEvent),
+    );
+    const needsStatement = !isBesideBroker || copies.some((copy) => copy.queues.length > 0);
+    if (needsStatement && !(await this.storeAndAnnounce(copies, fenceOf?.(refusalsBySubject.size === 0)))) return undefined;
     if (!isBesideBroker) for (const copy of copies) if (copy.queues.length === 0) onUnrouted?.(copy.event);
-    return routed.map((copy) => (copy instanceof RefusedEvent ? copy : copy.queues.map(({ id }) => id)));
+    return copiesAndRefusals.map((entry) => (entry instanceof RefusedEvent ? entry : entry.queues.map(({ id }) => id)));
   }
 
   override async publish(event: CloudEvent): Promise<void> {

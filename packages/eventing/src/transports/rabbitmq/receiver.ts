@@ -81,7 +81,8 @@ export class RabbitMqReceiver implements Receiver {
   }
 
   drain(): Promise<void> {
-    return (this.drained ??= this.end());
+    this.drained ??= this.end();
+    return this.drained;
   }
 
   /** A prefetch of 0 pauses. An ordered receiver then closes its channel, so that another instance gets all messages in their order. */
