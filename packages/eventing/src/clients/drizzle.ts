@@ -116,6 +116,14 @@ const onPool = <Tx extends Database<Tx>>(db: Database<Tx>, pool: Pool): Connecti
   };
 };
 
+/**
+ * If the connection is lost while the work runs, a transaction ends in these steps:
+ *
+ * 1. postgres.js rejects `db.transaction()` without waiting for `inTransaction`, so the outer `catch` runs first and sets `own.lost`.
+ * 2. That `catch` waits for the work (`working`), whose further statements fail with `own.lost`. It then throws the work's error, or
+ *    else the connection's.
+ * 3. `inTransaction` sees `own.lost` and never settles, so that postgres.js sends neither COMMIT nor ROLLBACK.
+ */
 const onPostgresJs = <Tx extends Database<Tx>>(db: Database<Tx>): Connecting<Tx> => {
   const transaction = async <Result>(work: (tx: Tx) => Promise<Result>, isSpoiled = false): Promise<Result> => {
     const own: Transaction = { isSpoiled };
@@ -141,7 +149,6 @@ const onPostgresJs = <Tx extends Database<Tx>>(db: Database<Tx>): Connecting<Tx>
     try {
       return await db.transaction(inTransaction);
     } catch (error) {
-      // When the connection is lost, postgres.js rejects without waiting for the work.
       own.lost = error as Error;
       await working;
       throw error;
@@ -152,6 +159,7 @@ const onPostgresJs = <Tx extends Database<Tx>>(db: Database<Tx>): Connecting<Tx>
     query: (statement) =>
       run<never>(db, statement).catch(async (error: unknown) => {
         // postgres.js does not say which connection failed. Each failure replaces the next free connection, which eventually hits the broken one.
+        // To replace a connection, this runs a transaction that is marked as spoiled and fails at once, so `inTransaction` ends its session.
         if (spoilsOpenConnection(error)) await transaction(() => refuse(), true).catch(ignore);
         throw error;
       }),

@@ -45,6 +45,12 @@ export const fromPg = (pool: Pool): DatabaseClient<PoolClient> => {
   return adapter;
 };
 
+/**
+ * Runs `work` in a transaction. Consecutive transactions can share a connection, and the round trip of a COMMIT:
+ *
+ * - `plan.opened`: the previous COMMIT has already begun this transaction, so it needs no connection from the pool and no BEGIN.
+ * - `plan.next`: this COMMIT is sent together with the BEGIN and the first statement of the next transaction.
+ */
 const transact = async <Result>(
   pool: Pool,
   work: (tx: PoolClient) => Promise<Result>,
@@ -56,20 +62,22 @@ const transact = async <Result>(
     client.release(!session.isUsable);
     if (!session.isUsable) plan.next?.onLost();
   };
-  let nextRows: never[] | undefined;
+  // The result of the next transaction's first statement. It is set, even if empty, only if that transaction is now open.
+  let rowsOfOpenedNext: never[] | undefined;
   try {
     if (!defersBegin) await begin(session);
     else if (!plan.opened) session.isBeginDue = true;
     const result = await work(client);
     if (session.lost) throw session.lost;
-    nextRows = await commit(session, plan);
+    rowsOfOpenedNext = await commit(session, plan);
     return result;
   } catch (error) {
     await session.recover(error);
     throw error;
   } finally {
     // If the next transaction is open, it takes over the connection.
-    if (nextRows) plan.next?.onOpened({ tx: client, rows: nextRows, discard: () => session.rollBack().then(release) });
+    if (rowsOfOpenedNext)
+      plan.next?.onOpened({ tx: client, rows: rowsOfOpenedNext, discard: () => session.rollBack().then(release) });
     else release();
   }
 };

@@ -71,8 +71,8 @@ const lendForeign = (tx: EntityManager): Loan<EntityManager> => {
 /** The open transactions of eventing. */
 const transactions = new WeakMap<EntityManager, Transaction>();
 
-/** Set during the steps of eventing, and so in the subscribers that they call. */
-const owner = new AsyncLocalStorage<Transaction>();
+/** Set while the library, and not the handler, uses the runner, and so also in the subscribers that the library's steps call. */
+const libraryCall = new AsyncLocalStorage<Transaction>();
 
 /**
  * A handler and TypeORM's subscribers share one query runner, because they may use it as a key or keep data in it. Subscribers may
@@ -119,35 +119,36 @@ class Transaction {
     const { runner, session } = this;
     if (session.lost) return Promise.reject(session.lost);
     if (session.status === 'I') return refuse();
-    return this.asOwner(() => runner.query(text, values) as Promise<never[]>).catch(session.throwFailure);
+    return this.asLibrary(() => runner.query(text, values) as Promise<never[]>).catch(session.throwFailure);
   }
 
   lend(): Loan<EntityManager> {
     const { runner, session } = this;
     const loan = new PgLoan(session);
     this.loan = loan;
-    const isOwner = (): boolean => owner.getStore() === this;
+    const isLibraryCall = (): boolean => libraryCall.getStore() === this;
     // A handler may end its nested transactions. If it tries to end the outermost one, `insteadIfOutermost` runs instead of the method.
     const guard =
       <Args extends unknown[]>(method: (...args: Args) => Promise<unknown>, insteadIfOutermost?: () => void) =>
       (...args: Args): Promise<unknown> => {
-        if (isOwner()) return method.apply(runner, args);
+        if (isLibraryCall()) return method.apply(runner, args);
         if (this.isClosed) return refuse();
         return insteadIfOutermost && runner.transactionDepth <= 1
           ? Promise.resolve(insteadIfOutermost())
           : method.apply(runner, args);
       };
-    const reject = (): void => void (this.isRejected = this.isClosed = true);
+    // The handler's further statements are refused, and `run` rolls back once the handler has returned.
+    const noteHandlerRollback = (): void => void (this.isRejected = this.isClosed = true);
     /* oxlint-disable typescript/unbound-method -- `guard` binds them */
     Object.assign(runner, {
-      connect: () => Promise.resolve(isOwner() ? session.client : loan.tx),
+      connect: () => Promise.resolve(isLibraryCall() ? session.client : loan.tx),
       release: () => Promise.resolve(),
       query: guard(runner.query),
       stream: guard(runner.stream),
       startTransaction: guard(runner.startTransaction),
       // The transaction commits when the handler has returned.
       commitTransaction: guard(runner.commitTransaction, ignore),
-      rollbackTransaction: guard(runner.rollbackTransaction, reject),
+      rollbackTransaction: guard(runner.rollbackTransaction, noteHandlerRollback),
     });
     /* oxlint-enable typescript/unbound-method */
     return {
@@ -166,10 +167,10 @@ class Transaction {
     this.loan?.close();
     // With a nested transaction still open, TypeORM would only end its savepoint.
     this.runner.transactionDepth = 1;
-    return this.asOwner(step);
+    return this.asLibrary(step);
   }
 
-  private asOwner<Result>(step: () => Promise<Result>): Promise<Result> {
-    return this.loan ? owner.run(this, step) : step();
+  private asLibrary<Result>(step: () => Promise<Result>): Promise<Result> {
+    return this.loan ? libraryCall.run(this, step) : step();
   }
 }

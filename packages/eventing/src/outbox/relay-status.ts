@@ -14,10 +14,11 @@ export interface Backlog {
 
 /** The backlog of a service, refused events included, and whether any process publishes it. Needs no running relay. */
 export const readRelayStatus = async (database: Queryable, service: string): Promise<Backlog & { readonly leading: boolean }> => {
-  const { checkpoint, handed, leading, isMigrated } = await readStoredRelay(database, service);
+  const { checkpoint, handed: handedUpTo, leading, isMigrated } = await readStoredRelay(database, service);
   const refused = isMigrated ? refusedPositions : undefined;
   const unread = await countUnread(database, service, checkpoint, refused);
-  const { lagSeconds } = handed ? await countUnread(database, service, handed, refused) : unread;
+  // Without a broker, the lag leaves out the events up to `handedUpTo`, a checkpoint of what the leader's own handlers already have.
+  const { lagSeconds } = handedUpTo ? await countUnread(database, service, handedUpTo, refused) : unread;
   return { leading, pending: unread.pending, lagSeconds };
 };
 
@@ -27,19 +28,23 @@ const maxNamed = 10;
 
 /** The problems that keep a service's events from being published, including its 10 oldest refused events. Needs no running relay. */
 export const readRelayProblems = async (database: Queryable, service: string): Promise<readonly Problem[]> => {
-  const { checkpoint, handed, leading, isMigrated } = await readStoredRelay(database, service);
-  const { lagSeconds, isWhole } = await countUnread(database, service, handed ?? checkpoint);
+  const { checkpoint, handed: handedUpTo, leading, isMigrated } = await readStoredRelay(database, service);
+  const { lagSeconds, isWhole } = await countUnread(database, service, handedUpTo ?? checkpoint);
   const refused = isMigrated ? await listRefusedEvents(database, service, maxNamed) : [];
   const problems = refused.map((event) => ({ code: 'event_refused', message: describeRefusal(service, event) }));
   const waited = `An event of ${service} has waited for ${Math.round(lagSeconds)} seconds`;
   // The database does not know whether a service has a broker.
-  const start = 'no process publishes. Start an instance of the service, or check the problems that its status() shows.';
-  const check = handed
+  const noRelayAdvice = 'no process publishes. Start an instance of the service, or check the problems that its status() shows.';
+  const behindAdvice = handedUpTo
     ? 'Its process has reached the limit of unfinished events. Check whether its handlers are slow, or whether an old event is waiting for a retry.'
     : 'Check the errors of the service, and the problems that its status() shows.';
-  if (!leading && lagSeconds > seconds.withoutLeader) problems.push({ code: 'no_relay', message: `${waited}, and ${start}` });
+  if (!leading && lagSeconds > seconds.withoutLeader)
+    problems.push({ code: 'no_relay', message: `${waited}, and ${noRelayAdvice}` });
   else if (!leading && !isWhole)
-    problems.push({ code: 'no_relay', message: `Events of ${service} may wait behind a million other rows, and ${start}` });
-  if (leading && lagSeconds > seconds.behind) problems.push({ code: 'relay_behind', message: `${waited}. ${check}` });
+    problems.push({
+      code: 'no_relay',
+      message: `Events of ${service} may wait behind a million other rows, and ${noRelayAdvice}`,
+    });
+  if (leading && lagSeconds > seconds.behind) problems.push({ code: 'relay_behind', message: `${waited}. ${behindAdvice}` });
   return problems;
 };

@@ -20,7 +20,7 @@ export const republish = async (database: Queryable, since: Date, only?: string)
   const republished: Republished[] = [];
   for (const service of await servicesIn(database, only)) {
     const { checkpoint, isMigrated } = await readStoredRelay(database, service);
-    const mark = await markBefore(database, service, since, checkpoint.last);
+    const mark = await rewindMarkAndLog(database, service, since, checkpoint.last);
     const counts = await inSteps(
       database,
       '0',
@@ -51,8 +51,11 @@ export const servicesIn = async (database: Queryable, only?: string): Promise<re
 /**
  * Returns a mark that excludes the events since a given time, by lowering `newest`. Relays of schema version 2 read only the
  * snapshot, so that is rewound too, to before the first transaction of those events.
+ *
+ * This also writes to the log. After a restore, relays of schema version 2 gave published events the transaction id 0, which is
+ * visible in every snapshot. The events to republish get the id 1 instead, so that the rewound snapshot can exclude them.
  */
-const markBefore = async (database: Queryable, service: string, since: Date, mark: LogMark): Promise<LogMark> => {
+const rewindMarkAndLog = async (database: Queryable, service: string, since: Date, mark: LogMark): Promise<LogMark> => {
   const isOwn = (parameter: Parameter): string => `service = ${parameter(service)}::text`;
   // `appended_at` is the start of the transaction, which can be before the time that `publish` gave the event.
   const isRecent = (parameter: Parameter): string =>
@@ -71,7 +74,7 @@ const markBefore = async (database: Queryable, service: string, since: Date, mar
       select min(greatest(transaction_id::text::bigint, 1)) from ${rows}
       where ${isOwn(parameter)} and (transaction_id > '0' or ${isRecent(parameter)})
         ${mark.origin ? `and origin = ${parameter(mark.origin)}::text::timestamptz` : ''}`,
-    // After a restore, relays of schema version 2 gave published events the transaction id 0, which is visible in every snapshot.
+    // The select above does not see this update, which is part of the same statement, so it counts the id 0 as 1 itself.
     (rows, parameter) => `
       update eventing.event_log set transaction_id = '1' where position = any (array(
         select position from ${rows} where transaction_id = '0' and ${isOwn(parameter)} and ${isRecent(parameter)}))`,
@@ -85,7 +88,7 @@ const least = (first: string, others: readonly string[]): string =>
 
 type Step = (rows: string, parameter: Parameter) => string;
 
-/** Goes through the log after a position, some rows in each statement. Resolves with the values of `select` that are not null. */
+/** Runs `select`, and any `update`, on the log after a position, some rows in each statement. Resolves with the values that are not null. */
 const inSteps = async (database: Queryable, start: string, select: Step, update?: Step): Promise<readonly string[]> => {
   const values: string[] = [];
   for (let after: string | null = start; after !== null;) {

@@ -7,8 +7,12 @@ import { isoTextOf } from '../../postgres/sql.js';
 import type { ReplayPlan } from './replay-rows.js';
 
 // Finds the events of a replay in the log. Each statement scans a limited number of rows of all services after the position $1, and filters them
-// afterwards. `edge` is the position at which that scan ends, or null if the log ends first. The hidden limits and `coalesce` keep the planner on
-// the index of the positions.
+// afterwards. `edge` is the position at which that scan ends, or null if the log ends first. A limit is written as `(select n)`, which hides its
+// value from the planner. That, and the `coalesce` around the filter, keep the planner on the index of the positions.
+//
+//   $1  The position after which to scan.    $4  The earliest time of an event.
+//   $2  The last position to include.        $5  The regular expression for the types, from `expressionOf`.
+//   $3  The service.                         $6  The most events in a page (only in `selectPage`).
 
 type Selection = Pick<ReplayPlan, 'service' | 'types' | 'since'>;
 type Survey = { -readonly [Name in Exclude<keyof ReplayPlan, 'to' | 'inboxMs'>]: ReplayPlan[Name] };
@@ -17,6 +21,7 @@ interface SurveyRow extends Record<'first' | 'last' | 'oldest' | 'edge' | 'delet
   readonly count: number | string;
 }
 
+/** SQL. `first` is the position of the first selected event minus one, because a replay reads after a position. */
 const selectSurvey = `
   with scanned as (
     select position, service, internal, time, type from eventing.event_log

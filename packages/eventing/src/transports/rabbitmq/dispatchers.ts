@@ -10,7 +10,10 @@ export interface Dispatcher {
   readonly gatherAcksMs: number | undefined;
   /** Whether more acknowledgements will follow soon, so that those of settled messages should wait for them. */
   readonly expectsMoreAcks: boolean;
-  /** Whether the prefetch can be so small that messages must not count towards it while their copy is slow to be confirmed. */
+  /**
+   * To retry or dead-letter a message, the consumer publishes a copy, and holds the original until RabbitMQ confirms that copy. True if
+   * the prefetch can be so small that originals with a slow confirmation must not count towards it. See pending-copies.ts.
+   */
   readonly excludesSlowCopies: boolean;
   /** Whether a message may have crashed a process, so that a new channel takes it alone. */
   isSuspect(message: ConsumeMessage): boolean;
@@ -124,7 +127,7 @@ class ConcurrentDispatcher implements Dispatcher {
     return this.inFlight.size > 0;
   }
 
-  /** The processor normally finds the cause of a crash itself, so a message is only suspect after half of RabbitMQ's delivery limit. */
+  /** The processor normally finds the cause of a crash itself, so a message is only suspect at `maxDeliveries` (10, half of RabbitMQ's limit of 20). */
   isSuspect(message: ConsumeMessage): boolean {
     return deliveriesOf(message) >= maxDeliveries;
   }

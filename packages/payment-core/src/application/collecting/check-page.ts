@@ -53,6 +53,8 @@ export class CheckPage {
   /** Tries again to close a page that the customer has left. */
   async closeAfterLeaving({ page, undecidedSince, ...checkout }: LeftPage): Promise<PageChange> {
     const hasExpired = Date.parse(checkout.expiresAt) <= this.clock.now().getTime();
+    // `undecidedSince` means that the money was still under way when its wait ended. `processing` keeps that case open for an admin,
+    // whereas `expired` would record a failure that no provider has reported.
     if (hasExpired && this.isProviderGone(checkout)) return undecidedSince ? { status: 'processing' } : { status: 'expired' };
     const state = await this.pagesOf(checkout).read(page.pageId);
     return state.status === 'open' ? this.close(page.pageId, checkout) : state;
@@ -77,7 +79,8 @@ export class CheckPage {
 
   private async close(pageId: string, at: AtProvider): Promise<PageChange> {
     const state = await this.pagesOf(at).close(pageId);
-    // Some providers cannot close a page. Their `processing` does not say that the customer has paid, so it starts no wait.
+    // Elsewhere, `processing` means that money is under way. But a provider that cannot close a page may answer `close` with it although
+    // the customer has not paid. So it becomes `unclosed`, which starts no wait for money.
     return state.status === 'open' || state.status === 'processing' ? { status: 'unclosed' } : state;
   }
 

@@ -46,8 +46,11 @@ export const waitOnLeftPage = (
   metadata: EventMetadata,
   wait: Wait,
 ): readonly PaymentEvent[] => {
+  // The wait on this page has already ended and opened a case, so another `processing` changes nothing.
   if (undecidedSince !== undefined) return [];
   const { status, checkout } = payment;
+  // The order needs no money any more, or waits for the money on its current page. So this page stays a left one, and nothing is
+  // recorded until `processingMs` after its expiry, when it becomes a case.
   if (status !== 'pending' || waitEndOf(checkout)) {
     const { processingMs = defaultProcessingMs } = wait;
     const isOver = Date.parse(request.expiresAt) + processingMs <= Date.parse(metadata.time);

@@ -57,6 +57,8 @@ const intentsInLossOf = (payment: StoredPayment): number => {
   const account = orderAccountOf(payment);
   const dueBeyondPayment = Math.max(0, account.due - account.received);
   // A second loss can also cover an amount that the balance still shows as due. The customer repays that much less.
+  // Say the mug comes back during a first loss, that dispute is won, and a second one takes 60.00, which covers the mug's 30.00.
+  // Only 90.00 are due, so `dueBeyondPayment` is 0. But just 60.00 have gone back, so the balance is 30.00, and so is the result.
   const includingStillDue = Math.min(coveredOf(payment), dueBeyondPayment + balanceOf(account));
   return Math.max(dueBeyondPayment, includingStillDue);
 };

@@ -68,10 +68,15 @@ const parseId = (id: string): EventId => {
 /**
  * Turns a cursor of the server `from` into one of this server, before the first change that the user has not received. The snapshots decide about
  * rows of their server. Of other rows, only those from before its start count as received.
+ *
+ * Three origins meet here. `origin` is the one in the client's id, if it has one. `from` ($2) is that origin, or else the first server's.
+ * `log.origin` is the server that wrote a row, or null if the row has no origin.
  */
 const translateCursor = async (database: Database, userId: string, { cursor, origin }: EventId, from: string) => {
+  // Becomes `true` or `false` in the SQL. A row without an origin counts as a row of `from` only if the id has no origin either.
+  const isIdWithoutOrigin = origin === undefined;
   const isVisibleIn = (snapshot: string): string => `
-    case when coalesce(log.origin = $2::timestamptz, ${origin === undefined}) then pg_visible_in_snapshot(log.transaction_id, ${snapshot}::text::pg_snapshot)
+    case when coalesce(log.origin = $2::timestamptz, ${isIdWithoutOrigin}) then pg_visible_in_snapshot(log.transaction_id, ${snapshot}::text::pg_snapshot)
       else ${snapshot}::text <> '${beginning.last}' and (log.origin is null or log.appended_at < $2::timestamptz) end`;
   const [row] = await database.query<{ next: string; position: string | null; received: string[] }>({
     text: `with change as (
@@ -84,6 +89,8 @@ const translateCursor = async (database: Database, userId: string, { cursor, ori
            from (select min(position) as first from change where not is_received) missed`,
     values: [userId, from, cursor.last, cursor.next, cursor.position],
   });
+  // If the user has missed nothing, `position` is null, and the cursor stands at the current snapshot. Otherwise, it starts from the
+  // beginning of the log and skips to `position`, just before the first missed change.
   const after = row && { last: row.position === null ? row.next : beginning.last, next: row.next, position: row.position ?? '0' };
   return { after, received: new Set(row?.received) };
 };
