@@ -67,12 +67,10 @@ const useVoucherAction = <Body>(path: string) => {
   return useMutation({
     mutationFn: (body: Body) =>
       action.run(body, (idempotencyKey) => request<GrantedVoucherResponse>(path, { method: 'POST', body, idempotencyKey })),
+    // After a failure, the list of all vouchers stays as it is. Its filter could remove the row whose dialog shows the error.
+    onSuccess: () => client.invalidateQueries({ queryKey: [...ordersKey, '/api/vouchers/all'] }),
     onSettled: () =>
-      Promise.all(
-        [[...ordersKey, '/api/vouchers'], [...ordersKey, '/api/vouchers/all'], vouchersKey].map((queryKey) =>
-          client.invalidateQueries({ queryKey }),
-        ),
-      ),
+      Promise.all([[...ordersKey, '/api/vouchers'], vouchersKey].map((queryKey) => client.invalidateQueries({ queryKey }))),
   });
 };
 

@@ -25,11 +25,11 @@ export const VouchersPage = () => {
       <PageHeader title={isAdmin ? 'My vouchers' : 'Vouchers'} below="Use them in a new order of the same currency." />
       {isAdmin && (
         <Text mb="md">
-          These are your own vouchers. To see or give a customer’s vouchers,{' '}
-          <Anchor component={Link} to="/shop/orders" inherit underline="always">
-            find one of their orders
+          These are your own vouchers. Those of your customers are in{' '}
+          <Anchor component={Link} to="/shop/vouchers" inherit underline="always">
+            the shop’s list
           </Anchor>
-          . That search also finds a voucher by its code.
+          .
         </Text>
       )}
       <Box mb="md" style={{ overflowX: 'auto' }}>

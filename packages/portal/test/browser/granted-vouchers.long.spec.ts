@@ -1,7 +1,7 @@
 import { expect, signIn, visit, visitEachTime } from '../support/browser.js';
 import { customerOf } from '../support/customer.js';
 import { judge } from '../support/judge.js';
-import { confirm, panel, press } from '../support/staff.js';
+import { confirm, openTab, panel, press } from '../support/staff.js';
 
 describe('A voucher from the shop', () => {
   const seen = visitEachTime();
@@ -46,7 +46,10 @@ describe('A voucher from the shop', () => {
 
     await page.getByRole('link', { name: 'My vouchers' }).click();
     await page.getByRole('heading', { name: 'My vouchers' }).waitFor();
-    await page.getByRole('link', { name: 'find one of their orders' }).click();
+    await page.getByRole('link', { name: 'the shop’s list' }).click();
+    await page.getByRole('heading', { name: 'Vouchers', exact: true }).waitFor();
+    await openTab(page, 'Orders');
+    await page.getByRole('heading', { name: 'Orders', exact: true }).waitFor();
     await page.getByRole('searchbox').fill(`“${code.toLowerCase().replace('-', ' ').replace('-', '')}”`);
     await page.keyboard.press('Enter');
     const voucher = panel(page, 'Voucher');

@@ -30,8 +30,7 @@ export const VouchersPage = (): ReactNode => {
   const query = useQuery(allVouchersQuery({ search, status, cursor: useCursor() }));
   const newest = query.isPlaceholderData ? undefined : query.data?.data[0];
   const customers = useCustomers(query.data?.data.length === 0 ? search : undefined);
-  // The search may be a name, and a voucher given to a name would reach nobody.
-  const userId = search && (customers.has(search) ? search : newest?.userId);
+  const userId = suggestCustomerId(search, customers, newest);
   const List = useIsNarrow() ? VoucherList : VoucherTable;
   return (
     <>
@@ -75,10 +74,25 @@ export const VouchersPage = (): ReactNode => {
   );
 };
 
+/** The customer that a search has found, for the form. The search itself may be a name, and a voucher given to a name would reach nobody. */
+const suggestCustomerId = (
+  search: string | undefined,
+  customers: ReadonlyMap<string, string>,
+  newest: CustomerVoucher | undefined,
+): string | undefined => {
+  if (!search) return undefined;
+  const userId = customers.has(search) ? search : newest?.userId;
+  return userId?.startsWith('erased-') ? undefined : userId;
+};
+
 /** The names of the customers that a search may mean, by id. The voucher service knows only ids, so they come from the orders. */
 const useCustomers = (search: string | undefined): ReadonlyMap<string, string> => {
-  const { data } = useQuery({ ...shopOrdersQuery({ search }), enabled: search !== undefined, refetchInterval: false });
-  const orders = search === undefined ? [] : (data?.data ?? []);
+  const { data, isPlaceholderData } = useQuery({
+    ...shopOrdersQuery({ search }),
+    enabled: search !== undefined,
+    refetchInterval: false,
+  });
+  const orders = search === undefined || isPlaceholderData ? [] : (data?.data ?? []);
   return new Map(orders.map((order) => [order.userId, customerName(order)]));
 };
 
@@ -89,7 +103,7 @@ interface HintProps {
 
 const CustomerHint = ({ search, customers }: HintProps): ReactNode => {
   if (customers.has(search)) return `${customers.get(search)} has no such voucher.`;
-  if (customers.size === 0) return 'Type a whole code, or a customer’s id, name or email.';
+  if (customers.size === 0) return 'Type a whole code, or a customer’s id, name or email, and check the status.';
   return (
     <>
       Show the vouchers of:
