@@ -104,5 +104,6 @@ export const plainOrderModule = defineService<OrderSettings>({
   },
 });
 
-// The call keeps the subclasses and replacements of earlier releases working. A shop that replaces nothing behaves as the module above says.
+// The call keeps the subclasses and replacements of earlier releases working. For example, it wraps the repository, to add the approval holds
+// that an old subclass of `PlaceOrder` leaves out. A shop that replaces nothing behaves as the module above says.
 export const orderModule = withReleasedClasses(plainOrderModule);

@@ -13,6 +13,8 @@ import { readRetries, type Retry, retryColumns, type RetryStore, storesOf } from
 const positionSchema = z.object({ consumer: z.string(), store: z.int(), key: z.array(z.string()) });
 type Position = z.infer<typeof positionSchema>;
 
+const maxFound = 10_000;
+
 interface Entry {
   readonly retry: Retry;
   readonly position: Position;
@@ -51,7 +53,7 @@ export const findRetries = async (
 ): Promise<readonly Retry[]> => {
   const found: Retry[] = [];
   for (const { rows } of await storesOf(database)) {
-    const text = firstRows(`select ${retryColumns} from (${rows}) retry where event_id = any($2)`, eventIds.length);
+    const text = firstRows(`select ${retryColumns} from (${rows}) retry where event_id = any($2)`, maxFound);
     found.push(...(await readRetries(database, { text, values: [consumer, eventIds] }).catch(withoutAccess)));
   }
   return found;

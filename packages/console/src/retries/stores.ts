@@ -19,7 +19,8 @@ export interface RetryStore {
 
 /**
  * A row can outlive its retry: an instance of 0.8.0 does not delete it, and a purged message never returns. So the events that the consumer has
- * handled are left out, and so are those that an operator has given up since. `offset 0` makes PostgreSQL look up each one, also without statistics.
+ * handled are left out, and so are those that an operator has given up since. The audit log names the consumer in `letter_id`: as `CONSUMER.UUID`
+ * for a discard, and as `SERVICE:CONSUMER` for an accepted loss. `offset 0` makes PostgreSQL look up each one, also without statistics.
  */
 const onRabbitMq = (handledMessages: string): RetryStore => ({
   rows: `select source, id as event_id, event_type as type, null::text as subject, null::text as error, deliveries, first_failed_at,

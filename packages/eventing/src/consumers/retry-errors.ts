@@ -30,8 +30,10 @@ export const retryErrorId = (consumer: string, { source, id }: RetryKey): string
   uuidOf(JSON.stringify([consumer, source, id]));
 
 /**
- * Stores errors that happened `ageMs` ago. A write can arrive after its event was erased, so it skips an event that no longer waits. An event that
- * the service has published and erased has an inbox record, and the shop erases only events that are handled or discarded.
+ * Stores errors that happened `ageMs` ago. The column `redriven_at` gets the time of the failure, so that the row expires.
+ *
+ * A slow write can arrive after its event was erased, and must not bring personal data back. So it skips an event that has an inbox record or has
+ * become a dead letter. `erase` adds an inbox record for the service's own events, and the shop erases only events that are handled or discarded.
  */
 export const storeRetryErrors = async (
   database: Queryable,

@@ -78,8 +78,7 @@ export class PlaceOrder {
     const at = this.clock.now().toISOString();
     return this.orders.start(id, (order) => {
       if (order) expectSameOrder(order, placement);
-      // The module wraps the repository in `WithSafeguards`, which adds the approval holds that a subclass without approvers leaves out.
-      // These events have every hold already, so it finds nothing to add.
+      // `decide` adds a hold for each approver.
       return decide({ type: 'place', placement, approvers: this.approvers.names, actor: request.userId, at }, order);
     });
   }

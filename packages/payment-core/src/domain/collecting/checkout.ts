@@ -147,7 +147,7 @@ export const recordPage = (
       return closeWithAnyFailure('expired');
     case 'refused': {
       // A refusal counts only for the current checkout, and only while the provider has not opened its page.
-      const isCurrentAndUnopened = current !== undefined && current.page === null;
+      const isCurrentAndUnopened = current?.page === null;
       if (!isCurrentAndUnopened) return [];
       return [
         ...closeWithAnyFailure(state.code),
