@@ -464,7 +464,7 @@ create table eventing.samples (
 );
 create index samples_at on eventing.samples (at);
 
--- The errors of redriven dead letters, for journeys. Kept as long as inbox records.
+-- The errors of retries on RabbitMQ, and of redriven dead letters. Kept as long as inbox records.
 create table eventing.letter_errors (
   id uuid not null,
   consumer text not null,
