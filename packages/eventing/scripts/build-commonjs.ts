@@ -10,7 +10,8 @@ interface Manifest {
 
 const modules = resolve('dist/src');
 const commonjs = resolve('dist/commonjs');
-const compilerOptions = { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2023 };
+// The comments are in dist/src already, and a second copy would only make the package larger.
+const compilerOptions = { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2023, removeComments: true };
 
 /** Leaves an unchanged file alone: another process may be packing it. */
 const write = (name: string, text: string): void => {
