@@ -52,9 +52,12 @@ describe('the published packages, installed outside of the repository', () => {
     });
 
     it('has readable code in its CommonJS copy, for stack traces', async () => {
-      const countLines = async (folder: string): Promise<number> =>
-        (await readFile(join(cwd, 'node_modules/@ordermill/eventing/dist', folder, 'clients/pg.js'), 'utf8')).split('\n').length;
-      expect(await countLines('commonjs')).to.be.at.least(await countLines('src'));
+      // Only the ES modules have comments, and no stack trace points to a comment.
+      const countCodeLines = async (folder: string): Promise<number> => {
+        const text = await readFile(join(cwd, 'node_modules/@ordermill/eventing/dist', folder, 'clients/pg.js'), 'utf8');
+        return text.split('\n').filter((line) => !/^\s*(?:\/\/|\/\*|\*|$)/.test(line)).length;
+      };
+      expect(await countCodeLines('commonjs')).to.be.at.least(await countCodeLines('src'));
     });
   });
 
