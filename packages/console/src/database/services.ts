@@ -46,7 +46,7 @@ export const readAll = async <Result>(
   throw new DomainError('unavailable', 'service_unavailable', `No database can be read: ${reason}.`);
 };
 
-/** One list from the databases of all services, or from that of the `service` in the query. */
+/** One list from the databases of all services, or only from the `service` that the query names. */
 export const listFrom = async <Item>(
   databases: readonly ServiceDatabase[],
   { service, limit }: { readonly service?: string | undefined; readonly limit?: number },

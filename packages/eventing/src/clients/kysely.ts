@@ -103,7 +103,7 @@ const transact = async <Tx extends Executor, Result>(single: Database<Tx>, work:
   try {
     return await single.transaction().execute(inTransaction);
   } catch (error) {
-    // After failed work, Kysely sends ROLLBACK and rethrows the work's error. So any other error is that of the ROLLBACK.
+    // After failed work, Kysely sends ROLLBACK and rethrows the work's error. So any other error means that the ROLLBACK failed.
     const hasRollbackFailed = failure !== undefined && failure.error !== error;
     // If the work did not fail, BEGIN or COMMIT did. An error without an SQLSTATE is not the server's answer, so the outcome is unknown.
     const isUnanswered = failure === undefined && sqlStateOf(error) === '';

@@ -27,7 +27,7 @@ export class Outage {
 
   /**
    * If a slow handler keeps losing its connection while the database works, a pooler or a proxy is limiting the length of its
-   * transactions. That is no outage, so the failure counts as an attempt.
+   * transactions. The database is not down, so the failure counts as an attempt.
    */
   get isCausedBySlowHandler(): boolean {
     return this.slowLosses >= enoughFailures;

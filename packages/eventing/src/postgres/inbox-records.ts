@@ -49,7 +49,7 @@ export const recordOf = (event: CloudEvent, tries: number, suffix = ''): InboxRe
   };
 };
 
-/** One record for each suffix. For example, the last handler of an event adds its own record and that of the whole event. */
+/** One record for each suffix. For example, the last handler of an event adds its own record, and one for the whole event. */
 export const recordsOf = (attempt: Attempt, event: CloudEvent, suffixes: readonly string[]): readonly InboxRecord[] =>
   suffixes.map((suffix) => recordOf(event, attempt.numberOf(event), suffix));
 
