@@ -10,7 +10,7 @@ import { repository } from './releases/records.js';
 import { temporaryDirectory } from './servers.js';
 
 /** The release from which the cluster test upgrades. */
-export const previousRelease = { version: '0.8.0', commit: '71e8db50109165f6d3e3fb66262167e657cfc789' };
+export const previousRelease = { version: '0.9.0', commit: '34b4a8ee5f9fe423eb6182c41136cf7478ea43af' };
 
 export const currentVersion = (): string => (readJson(repository, 'lerna.json') as { readonly version: string }).version;
 

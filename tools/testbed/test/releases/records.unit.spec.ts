@@ -25,6 +25,7 @@ describe('Records of releases', () => {
       '0.6.0',
       '0.7.0',
       '0.8.0',
+      '0.9.0',
     ]);
     expect(changedRecords(recordsDirectory)).to.deep.equal([]);
   });
