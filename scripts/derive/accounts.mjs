@@ -59,6 +59,13 @@ metadata:
   name: ordermill-rabbitmq
 spec:
   replicas: 3
+---
+# RabbitMQ refuses a topic permission for a missing exchange. The services declare this exchange with the same settings.
+${objectOf('Exchange', 'events')}
+  name: ordermill.events
+  vhost: /
+  type: topic
+  durable: true
 ${[...services, 'webhook'].map((name) => accountOf(name, typesOf(name, services))).join('')}---
 ${objectOf('User', 'operations')}
 ---

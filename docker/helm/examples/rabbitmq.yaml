@@ -11,6 +11,18 @@ metadata:
 spec:
   replicas: 3
 ---
+# RabbitMQ refuses a topic permission for a missing exchange. The services declare this exchange with the same settings.
+apiVersion: rabbitmq.com/v1beta1
+kind: Exchange
+metadata:
+  name: ordermill-events
+spec:
+  rabbitmqClusterReference: { name: ordermill-rabbitmq }
+  name: ordermill.events
+  vhost: /
+  type: topic
+  durable: true
+---
 apiVersion: rabbitmq.com/v1beta1
 kind: User
 metadata:

@@ -21,9 +21,11 @@ stringData:
     log.console = true
     load_definitions = /etc/rabbitmq/conf.d/definitions.json
   # Each service can publish only its own events to the exchange. See examples/rabbitmq.yaml.
+  # RabbitMQ does not boot if a topic permission names a missing exchange, so the exchange is declared here as the services declare it.
   definitions.json: |
     {
       "vhosts": [{ "name": "/" }],
+      "exchanges": [{ "name": "ordermill.events", "vhost": "/", "type": "topic", "durable": true, "auto_delete": false, "internal": false, "arguments": {} }],
       "users": [
         {{- range $index, $client := $clients }}
         {{- if $index }},{{ end }}
@@ -43,7 +45,7 @@ stringData:
         {{- end }}
       ]
     }
-{{- $rabbitmq := dict "image" "rabbitmq:4" "port" 5672 "data" "/var/lib/rabbitmq" "clients" $clients }}
+{{- $rabbitmq := dict "image" "rabbitmq:4.3" "port" 5672 "data" "/var/lib/rabbitmq" "clients" $clients }}
 {{- $postgresql := dict "image" "postgres:18" "port" 5432 "data" "/var/lib/postgresql" "clients" (append $clients "gateway") }}
 {{- range $server, $is := dict "rabbitmq" $rabbitmq "postgresql" $postgresql }}
 {{- $name := printf "%s-%s" $.Release.Name $server }}

@@ -3,7 +3,7 @@ import { outputOf, succeeds } from './commands.js';
 import { repository } from './releases/records.js';
 
 /** The official images that the Dockerfile, Docker Compose and the chart name. */
-export const baseImages = { base: 'node:24-slim', postgres: 'postgres:18', rabbitmq: 'rabbitmq:4' };
+export const baseImages = { base: 'node:24-slim', postgres: 'postgres:18', rabbitmq: 'rabbitmq:4.3' };
 
 /** Begins the names of the replacements, so that they never hide the official images in an engine. */
 export const replacementPrefix = 'ordermill-test/';

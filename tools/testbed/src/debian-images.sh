@@ -1,5 +1,5 @@
 #!/bin/sh
-# Makes images named node:24-slim, postgres:18 and rabbitmq:4 from Debian 13 and the Node of this machine, for tests where no image
+# Makes images named node:24-slim, postgres:18 and rabbitmq:4.3 from Debian 13 and the Node of this machine, for tests where no image
 # registry can be reached. They take the same settings as the official ones, as far as docker/compose.yaml and the chart use them.
 # For root on Debian or Ubuntu, with DOCKER_HOST naming an engine. Usage: debian-images.sh [PREFIX OF THE NAMES]
 set -eu
@@ -76,4 +76,4 @@ STOPSIGNAL $5
 DOCKERFILE
 }
 server_image postgres:18 postgres /var/lib/postgresql postgres SIGINT
-server_image rabbitmq:4 rabbitmq '/etc/rabbitmq /var/lib/rabbitmq /var/log/rabbitmq' rabbitmq-server SIGTERM
+server_image rabbitmq:4.3 rabbitmq '/etc/rabbitmq /var/lib/rabbitmq /var/log/rabbitmq' rabbitmq-server SIGTERM

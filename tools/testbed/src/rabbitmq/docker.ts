@@ -3,7 +3,7 @@ import { promisify } from 'node:util';
 import { freePort } from '../free-ports.js';
 import { answersAmqp, type Broker, SHORT_DEAD_LETTER_TIMEOUT } from './local.js';
 
-const IMAGE = 'rabbitmq:4';
+const IMAGE = 'rabbitmq:4.3';
 const START_TIMEOUT_MS = 120_000;
 
 const docker = (...args: readonly string[]) => promisify(execFile)('docker', args);

@@ -19,6 +19,7 @@ interface Role {
 interface Examples {
   readonly Cluster: { readonly managed: { readonly roles: readonly Role[] } };
   readonly Database: { readonly name: string; readonly owner: string };
+  readonly Exchange: { readonly name: string; readonly vhost: string; readonly type: string; readonly durable: boolean };
   readonly User: { readonly tags?: readonly string[] };
   readonly Permission: {
     readonly userReference: { readonly name: string };
@@ -64,7 +65,7 @@ export const query = async (database: string, text: string): Promise<readonly st
   }
 };
 
-/** Starts RabbitMQ with the accounts of the example, and creates their Secrets as the Messaging Topology Operator does. */
+/** Starts RabbitMQ with the exchange and the accounts of the example, and creates their Secrets as the Messaging Topology Operator does. */
 export const startRabbitmqPod = async (): Promise<void> => {
   const users = examplesOf('User').map(({ metadata: { name }, spec: { tags = [] } }) => ({
     name,
@@ -73,8 +74,18 @@ export const startRabbitmqPod = async (): Promise<void> => {
   }));
   const permissionsOf = (kind: 'Permission' | 'TopicPermission'): readonly object[] =>
     examplesOf(kind).map(({ spec }) => ({ user: spec.userReference.name, vhost: spec.vhost, ...spec.permissions }));
+  const exchanges = examplesOf('Exchange').map(({ spec: { name, vhost, type, durable } }) => ({
+    name,
+    vhost,
+    type,
+    durable,
+    auto_delete: false,
+    internal: false,
+    arguments: {},
+  }));
   const definitions = {
     vhosts: [{ name: '/' }],
+    exchanges,
     users,
     permissions: permissionsOf('Permission'),
     topic_permissions: permissionsOf('TopicPermission'),

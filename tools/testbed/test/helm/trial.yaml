@@ -94,9 +94,11 @@ stringData:
     log.console = true
     load_definitions = /etc/rabbitmq/conf.d/definitions.json
   # Each service can publish only its own events to the exchange. See examples/rabbitmq.yaml.
+  # RabbitMQ does not boot if a topic permission names a missing exchange, so the exchange is declared here as the services declare it.
   definitions.json: |
     {
       "vhosts": [{ "name": "/" }],
+      "exchanges": [{ "name": "ordermill.events", "vhost": "/", "type": "topic", "durable": true, "auto_delete": false, "internal": false, "arguments": {} }],
       "users": [
         { "name": "order", "password": "GENERATED-PASSWORD", "tags": "" },
         { "name": "payment", "password": "GENERATED-PASSWORD", "tags": "" },
@@ -758,7 +760,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: rabbitmq
-          image: rabbitmq:4
+          image: rabbitmq:4.3
           # Without a request, a server gets almost no CPU time while other pods start, and the services' calls time out.
           resources:
             requests: { cpu: 250m, memory: 256Mi }

@@ -9,7 +9,7 @@ import { expect } from 'chai';
 import { RabbitMqEventBus, type RabbitMqOptions } from '../../../src/transports/rabbitmq/bus.js';
 import { connectToBroker } from '../../../src/transports/rabbitmq/connect.js';
 import { serve, testEvent, testEvents } from '../../../src/testing/conformance/fixtures.js';
-import { Arrivals } from '../../../src/testing/index.js';
+import { Arrivals, withChannel } from '../../../src/testing/index.js';
 import { outcomesOf } from '../../support/rabbitmq.js';
 
 const password = 'grü,n/€';
@@ -74,9 +74,15 @@ describe('RabbitMqEventBus on a broker with restrictions', () => {
   };
   const event = () => testEvent('stock.moved', 'shelf', 1);
 
+  /** Creates the exchange first, because RabbitMQ 4.3 refuses a topic permission for a missing exchange. */
+  const setTopicPermissions = async (write: string, read: string): Promise<void> => {
+    await withChannel(broker.url, (channel) => channel.assertExchange(`${namespace}.events`, 'topic'));
+    await broker.rabbitmqctl('set_topic_permissions', 'guest', `${namespace}.events`, write, read);
+  };
+
   describe('on size and topics', () => {
     it('refuses only the events at fault and later ones of their subjects', async () => {
-      await broker.rabbitmqctl('set_topic_permissions', 'guest', `${namespace}.events`, '^stock', '.*');
+      await setTopicPermissions('^stock', '.*');
       const { bus } = open();
       const { handled } = await serve(bus);
       const large = { ...testEvent('stock.moved', 'large', 0), data: { n: 0, text: 'x'.repeat(100_000) } };
