@@ -97,8 +97,6 @@ describe('The reports of vouchers', () => {
   });
 
   it('read no more rows for a page when the shop has ten times the vouchers', async () => {
-    // After a vacuum, PostgreSQL fetches fewer rows, which must not favour one of the two counts.
-    await database.query({ text: 'alter table vouchers set (autovacuum_enabled = false)' });
     await addVouchers(database, 1, 1_000);
     const few = await countRowsOfPages(database);
     await addVouchers(database, 1_001, 10_000);
@@ -126,17 +124,21 @@ const addVouchers = async (database: Database, first: number, last: number): Pro
   await database.query({ text: 'analyze' });
 };
 
-/** Counts the rows that PostgreSQL fetches for each kind of page, including those that tell how a voucher was granted or used. */
+// This counts index entries and not the rows that they lead to. An index-only scan skips the rows of pages that are marked as visible, which a
+// vacuum can do at any time, and from PostgreSQL 19 on a query too.
+const countRowsAndEntries = `
+  select ((select sum(seq_tup_read) from pg_stat_xact_user_tables)
+        + (select sum(pg_stat_get_xact_tuples_returned(indexrelid)) from pg_stat_user_indexes))::integer as count`;
+
+/** Counts the rows that PostgreSQL reads for each kind of page, including those that tell how a voucher was granted or used. */
 const countRowsOfPages = async (database: Database): Promise<Readonly<Record<string, number>>> => {
   const client = await database.pool.connect();
   // The statistics of a transaction count only its own statements, so all of them must use this connection.
   const counting = Object.create(database) as Database;
   counting.query = async <Row extends object>({ text, values = [] }: Parameters<Database['query']>[0]) =>
     (await client.query<Row>(text, [...values])).rows;
-  const countFetched = async (): Promise<number> => {
-    const text = 'select sum(seq_tup_read + idx_tup_fetch)::integer as count from pg_stat_xact_user_tables';
-    return (await client.query<{ count: number }>(text)).rows[0]?.count ?? NaN;
-  };
+  const countRead = async (): Promise<number> =>
+    (await client.query<{ count: number }>(countRowsAndEntries)).rows[0]?.count ?? NaN;
   const reports = new PostgresVoucherReports(counting);
   const list = (query: Partial<AllVouchersQuery>) => () => reports.list({ limit: 20, ...query });
   try {
@@ -154,9 +156,9 @@ const countRowsOfPages = async (database: Database): Promise<Readonly<Record<str
     };
     const counts: Record<string, number> = {};
     for (const [name, read] of Object.entries(pages)) {
-      const before = await countFetched();
+      const before = await countRead();
       await new PostgresVoucherUses(counting).of((await read()).data);
-      counts[name] = (await countFetched()) - before;
+      counts[name] = (await countRead()) - before;
     }
     return counts;
   } finally {
