@@ -63,7 +63,7 @@ const setters: Readonly<Record<string, Setter>> = {
   reltablespace: atStart((name: string, { part }) => `alter ${part.kind} ${part.identity} set tablespace ${name}`),
   reloptions: atStart((options: string[], { table }) => `alter table ${table} set (${listOptions(options)})`),
   attoptions: atStart(
-    (options: string[] | null, { part, table }) => `alter table ${table} alter ${part.name} set (${listOptions(options ?? [])})`,
+    (options: string[], { part, table }) => `alter table ${table} alter ${part.name} set (${listOptions(options)})`,
   ),
   attstattarget: atStart(
     (target: number | null, { part, table }) => `alter table ${table} alter ${part.name} set statistics ${target ?? -1}`,

@@ -21,7 +21,8 @@ export interface TablePart {
 export const readTableParts = async (client: RebuildConnection, table: string): Promise<readonly TablePart[]> =>
   (await client.query<TablePart>(selectParts, [table])).rows;
 
-// `to_jsonb` also reads the columns that only some versions of PostgreSQL have.
+// `to_jsonb` also reads the columns that only some versions of PostgreSQL have. A column's options that begin with `pg_` are the server's own:
+// `pg_attver` differs from table to table, and cannot be set.
 const selectParts = `
   with tablespaces as (
     select oid, quote_ident(spcname) as name from pg_tablespace
@@ -48,6 +49,7 @@ const selectParts = `
     union all
     select 'pg_class'::regclass, attrelid, attnum, 'column', attname, concat_ws(' ', attname, pg_get_expr(adbin, adrelid)),
            to_jsonb(a) - '{attrelid, attnum, attndims, attacl, atthasmissing, attmissingval}'::text[]
+           || jsonb_build_object('attoptions', array(select option from unnest(attoptions) option where not starts_with(option, 'pg_')))
     from pg_attribute a left join pg_attrdef on adrelid = attrelid and adnum = attnum
     where attrelid = to_regclass($1) and attnum > 0 and not attisdropped
     union all
