@@ -4,6 +4,7 @@ import { Clock, IdGenerator, Warnings } from '@ordermill/kernel';
 import { defineService, together } from '@ordermill/service-kit';
 import { LiveUpdates } from './adapters/http/live/live-updates.js';
 import { orderRoutes } from './adapters/http/routes.js';
+import { formerPersonalColumns } from './adapters/legacy/older-databases.js';
 import { withReleasedClasses } from './adapters/legacy/released-classes.js';
 import { approvalCatalog, approvalSubscriptions } from './adapters/messaging/approvals.js';
 import { orderSubscriptions } from './adapters/messaging/subscriptions.js';
@@ -18,7 +19,7 @@ import { PostgresOrderQueries } from './adapters/postgres/order-queries.js';
 import { PostgresOrderRepository } from './adapters/postgres/order-repository.js';
 import { orderStreams } from './adapters/postgres/order-view.js';
 import { PostgresPaymentSummaries } from './adapters/postgres/payment-summaries.js';
-import { OrderKeys, WrittenOrderKeys } from './adapters/postgres/search/order-keys.js';
+import { OrderKeys, outdateAllKeys, WrittenOrderKeys } from './adapters/postgres/search/order-keys.js';
 import { PostgresTimeline } from './adapters/postgres/timeline.js';
 import { CancelOrder } from './application/cancel-order.js';
 import { FollowApproval } from './application/follow-approval.js';
@@ -43,7 +44,7 @@ export const plainOrderModule = defineService<OrderSettings>({
   catalog: { ...catalog, ...defineInternalEvents('/order', internalEventData) },
   settings: orderSettings,
   configuredEvents: ({ ORDER_APPROVALS = [] }) => approvalCatalog(ORDER_APPROVALS),
-  projections: [projectionOf(orderStreams)],
+  projections: [{ ...projectionOf(orderStreams), formerColumns: formerPersonalColumns, afterSwap: outdateAllKeys }],
   migrations,
   otherStreams,
 

@@ -110,6 +110,10 @@ export interface Projection {
   readonly view: EntitySchema;
   /** The row of a stream, or undefined when it has none. Events are in order and of the newest version. */
   readonly rowOf: (events: readonly DomainEvent[], id: string) => object | undefined;
+  /** Columns that the table still has but the view no longer uses. A rebuild discards their values instead of refusing to run. */
+  readonly formerColumns?: readonly string[];
+  /** SQL that runs in the transaction that swaps in the rebuilt table, to mark what is derived from the view as outdated. It must be quick. */
+  readonly afterSwap?: string;
 }
 
 /** An `EventSourced` definition that has a view. */

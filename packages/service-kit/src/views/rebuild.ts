@@ -120,6 +120,7 @@ export class Rebuild {
         await this.foldAll({ names }, '', true);
         await record.write(`status = 'done', finished_at = now(), error = null`);
         await shadow.replaceLive();
+        if (projection.afterSwap !== undefined) await client.query(projection.afterSwap);
         return true;
       });
     } catch (error) {

@@ -1,6 +1,7 @@
 import { toRecords, upsertRows } from '@ordermill/eventing/internal';
 import pg from 'pg';
 import type { EntityMetadata } from 'typeorm';
+import { findLostColumns } from './lost-columns.js';
 import type { RebuildConnection } from './rebuild-connection.js';
 import { type Difference, listDifferences, listGrantees, type Stage } from './table-differences.js';
 import { readTableParts, type TablePart } from './table-parts.js';
@@ -27,6 +28,7 @@ export class ShadowTable {
   constructor(
     private readonly client: RebuildConnection,
     private readonly view: EntityMetadata,
+    private readonly formerColumns: readonly string[] = [],
   ) {
     const schema = view.schema === undefined ? '' : `${pg.escapeIdentifier(view.schema)}.`;
     this.live = schema + pg.escapeIdentifier(view.tableName);
@@ -36,6 +38,7 @@ export class ShadowTable {
   /** Creates an empty copy that only its owner can read. Rejects if the swap would lose something. Needs a transaction. */
   async create(): Promise<void> {
     const original = await this.readReplaceable();
+    await this.refuseLostColumns();
     const method = findTable(original)?.properties['relam'] as string | null | undefined;
     await this.drop();
     await this.client.query(`create table ${this.name} (like ${this.live} including all) ${method ? `using ${method}` : ''}`);
@@ -90,6 +93,8 @@ export class ShadowTable {
     const changed = listDifferences(original, copy);
     if (changed.length > 0)
       throw new Error(`a migration has changed ${this.live} meanwhile (${listLabels(changed)}): rebuild it again`);
+    // A column that was empty at the start may have been filled since.
+    await this.refuseLostColumns();
 
     const renames = original
       .filter(({ kind }) => kind === 'table' || kind === 'index' || kind === 'statistics')
@@ -113,6 +118,16 @@ export class ShadowTable {
           `Take the table out of the publication, or drop the replication slot ${slots}`,
       );
     return parts;
+  }
+
+  private async refuseLostColumns(): Promise<void> {
+    const known = [...this.view.columns.map(({ databaseName }) => databaseName), ...this.formerColumns];
+    const lost = await findLostColumns(this.client, this.live, known);
+    if (lost.length > 0)
+      throw new Error(
+        `${this.live} has columns that are not part of the view, and whose values a rebuild would lose: ${lost.join(', ')}. ` +
+          'Move the values to a table of your own, and drop or empty these columns',
+      );
   }
 
   private async compareWith(original: readonly TablePart[]): Promise<readonly Difference[]> {

@@ -18,13 +18,16 @@ const createTable = `
   create table accounts (id text primary key, gone int, name text not null unique, balance int check (balance >= 0));
   alter table accounts drop column gone`;
 
+const columns = ['id', 'name', 'balance'].map((databaseName) => ({ databaseName }));
+
 /** Written without the code under test, and with the names that a user sees. */
 const describeTable = `
   select concat_ws(' ', relname, relowner::regrole, coalesce(relacl, acldefault('r', relowner)), relrowsecurity, relforcerowsecurity,
                    relreplident, relpersistence, reloptions, obj_description(oid, 'pg_class'), obj_description(reltype, 'pg_type'),
                    (select reloptions from pg_class toast where toast.oid = t.reltoastrelid)) as line
   from pg_class t where relnamespace = 'app'::regnamespace
-  union all select concat_ws(' ', attrelid::regclass, attname, attacl, attstattarget, attoptions, col_description(attrelid, attnum))
+  union all select concat_ws(' ', attrelid::regclass, attname, attacl, attstattarget, col_description(attrelid, attnum),
+                             array(select option from unnest(attoptions) option where option not like 'pg_attver=%'))
   from pg_attribute join pg_class on oid = attrelid where relnamespace = 'app'::regnamespace and attnum > 0 and not attisdropped
   union all select concat_ws(' ', indexrelid::regclass, indisclustered, indisreplident) from pg_index where indrelid = 'accounts'::regclass
   union all select concat_ws(' ', conname, obj_description(oid, 'pg_constraint')) from pg_constraint where conrelid = 'accounts'::regclass
@@ -70,7 +73,7 @@ describe('The table that replaces a view', () => {
 
   const withShadow = (work: (shadow: ShadowTable, client: RebuildConnection) => Promise<unknown>): Promise<void> => {
     const client = new RebuildConnection(`postgres://shop:secret@127.0.0.1:${server.port}/postgres`);
-    const shadow = new ShadowTable(client, { tableName: 'accounts' } as EntityMetadata);
+    const shadow = new ShadowTable(client, { tableName: 'accounts', columns } as EntityMetadata, ['former']);
     return client.whileLocked(new AbortController().signal, async () => void (await work(shadow, client)));
   };
   const begin = () => withShadow((shadow, client) => client.transaction(() => shadow.create()));
@@ -139,6 +142,43 @@ describe('The table that replaces a view', () => {
         .to.include('would lose')
         .and.include(name);
     });
+
+  const addRows = `insert into accounts (id, name) values ('a', 'Ada'), ('b', 'Bob')`;
+
+  const columnsWithValues = {
+    'a value in one row': `add "own, ""note""" text; update accounts set "own, ""note""" = '' where id = 'b'`,
+    'a value other than its default': `add own json default '{}'; update accounts set own = '[]' where id = 'b'`,
+    'a null in place of its default': `add own boolean default true; update accounts set own = null where id = 'b'`,
+    'the time at which a row was added': 'add own timestamptz default now()',
+    'a record with an empty field': `add own pair; update accounts set own.first = 'x'`,
+  };
+  for (const [what, statements] of Object.entries(columnsWithValues))
+    it(`is not begun if a column that the view does not know has ${what}`, async () => {
+      await host.query(
+        `${addRows}; create type pair as (first text, second text); alter table accounts add empty text, ${statements}`,
+      );
+      expect(await failureOf(begin)).to.match(/would lose: (own|"own, ""note""")\. Move/);
+    });
+
+  it('accepts columns that are empty or generated, have only their default, or are former ones of the view', async () => {
+    await host.query(`
+      alter table accounts add empty json, add unfilled int, add shout text generated always as (upper(name)) stored,
+        add fee numeric(5, 2) not null default 0, add former text;
+      ${addRows}; update accounts set former = name; alter table accounts alter unfilled set default 1`);
+    await begin();
+    await host.query(`insert into accounts_rebuild (id, name) values ('a', 'Ada')`);
+    await swap();
+    const { rows } = await host.query('select shout, fee, former from accounts');
+    expect(rows).to.deep.equal([{ shout: 'ADA', fee: '0.00', former: null }]);
+  });
+
+  it('is not swapped in if an empty column has got a value meanwhile', async () => {
+    await host.query(`${addRows}; alter table accounts add own text`);
+    await begin();
+    await host.query(`update accounts set own = 'call first' where id = 'a'`);
+    expect(await failureOf(swap)).to.include('would lose: own.');
+    expect((await host.query('select from accounts where own is not null')).rows).to.have.length(1);
+  });
 
   it('is neither begun nor swapped in if the subscribers of a publication would miss its rows', async () => {
     await host.query('reset role');

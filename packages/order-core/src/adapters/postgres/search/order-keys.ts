@@ -113,7 +113,9 @@ export class OrderKeys implements Background {
       const state = stateOf(order.status, payment?.status, isOnHold(order));
       return { id: order.id, at: order.at, state, keys: [keyOfAll, ...searchKeysOf(order, payment?.reference)] };
     });
-    const values = [turn, changes.map(({ position }) => position), JSON.stringify(entries), rewrite.next];
+    const storedIds = new Set(orders.map(({ id }) => id));
+    const removed = rewrite.ids.filter((id) => !storedIds.has(id)).map((id) => ({ id, keys: [] }));
+    const values = [turn, changes.map(({ position }) => position), JSON.stringify([...entries, ...removed]), rewrite.next];
     await this.database.query({ name: 'write-keys-of-orders', text: writeKeys, values });
     if (hasBacklog) return 0;
     return rewrite.next === null ? pauseMs : rewritePauseMs;
@@ -122,14 +124,14 @@ export class OrderKeys implements Background {
   /** The next orders to rewrite, and the id that follows them. `next` is null at the end. */
   private async readRewrite(from: string | null): Promise<{ readonly ids: readonly string[]; readonly next: string | null }> {
     if (from === null) return { ids: [], next: null };
-    const rows = await this.database.query<{ id: string }>({
-      text: `select id from orders where id <= $1 order by id desc limit ${rewritesPerStep + 1}`,
-      values: [from],
-    });
+    const rows = await this.database.query<{ id: string }>({ text: readIdsToRewrite, values: [from, rewritesPerStep + 1] });
     const ids = rows.map(({ id }) => id);
     return { ids: ids.slice(0, rewritesPerStep), next: ids[rewritesPerStep] ?? null };
   }
 }
+
+/** Makes the replicas rewrite the keys of all orders. A rebuild needs this, because it changes orders without an event. */
+export const outdateAllKeys = 'update order_keys_turn set turn = turn + 1';
 
 /** For a program that may only read. It searches the keys that the shop has written so far, which lag by a few seconds. */
 export class WrittenOrderKeys implements Pick<OrderKeys, 'catchUp'> {
@@ -160,6 +162,13 @@ const readWork = `
      from (select position, id from order_changes order by position limit ${changesPerStep}) oldest) as changes
   from order_keys_turn`;
 
+// This includes orders that a rebuild has removed, because their keys would take up room on a page.
+const readIdsToRewrite = `
+  (select id from orders where id <= $1 order by id desc limit $2)
+  union
+  (select distinct id from order_keys where id <= $1 order by id desc limit $2)
+  order by id desc limit $2`;
+
 // In both statements, `offset 0` makes PostgreSQL look up each order, whatever its statistics say. Items can be large, and apart from
 // their SKUs they matter only for an order with parcels.
 const readOrders = `
@@ -183,4 +192,5 @@ const writeKeys = `
         select old.ctid from entry cross join lateral (
           select ctid from order_keys where id = entry.id and key <> all(entry.keys) offset 0) old)))
   insert into order_keys (id, key, state, created_at) select id, unnest(keys), state, at from entry
-  on conflict (id, key) do update set state = excluded.state where order_keys.state <> excluded.state`;
+  on conflict (id, key) do update set state = excluded.state, created_at = excluded.created_at
+  where order_keys.state <> excluded.state or order_keys.created_at <> excluded.created_at`;
