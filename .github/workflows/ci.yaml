@@ -66,7 +66,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        step: [release, layouts, versions]
+        step: [release, layouts, versions, newest]
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4

@@ -30,7 +30,7 @@ const tools = {
   knip: [tool('knip', 'node_modules/knip/bin/knip.js', '--no-config-hints')],
 };
 
-const steps = new Set([...levels, 'properties', 'layouts', 'versions', ...Object.keys(tools)]);
+const steps = new Set([...levels, 'properties', 'layouts', 'versions', 'newest', ...Object.keys(tools)]);
 
 const usage = `Runs the steps ${quickLevels.join(', ')}, or the steps, specs and folders that you name.
 
@@ -40,7 +40,8 @@ Usage: npm test [-- STEP ... FILE ... OPTION ...]
                     the specs *.STEP.spec.ts. check includes format, lint, boundaries and types; long includes properties and knip
   properties        the unit specs whose property tests npm test shortens, with all their runs
   layouts           the shop's system tests of CI, each in the layout of databases, separate or shared, that CI leaves out
-  versions          the library's specs of CI on other versions of PostgreSQL, RabbitMQ and Node, which micromamba downloads
+  versions          the specs of the library, the services' SQL and the rebuild on PostgreSQL 13, RabbitMQ 4 and Node 26, from micromamba
+  newest            the same specs, except those of RabbitMQ, on the newest PostgreSQL that npm has
   knip              unused files, exports and dependencies
 
   FILE              a spec, the end of its path, or a folder. All specs of a folder run, unless you also name steps

@@ -7,7 +7,7 @@ import { onInterrupt, run } from '../shared/processes.mjs';
 const STOP_MS = 60_000;
 
 const steps = [
-  ['scripts/test/main.mjs', 'release', 'layouts', 'versions'],
+  ['scripts/test/main.mjs', 'release', 'layouts', 'versions', 'newest'],
   ['scripts/run/cluster.mjs', ...process.argv.slice(2)],
 ];
 

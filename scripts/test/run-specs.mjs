@@ -32,9 +32,9 @@ const sharedBroker = async (server) => {
  * its tests delete them, so they get only a broker that this run has started. Every e2e job gets that broker, so only one e2e folder may use the
  * shop's queues there.
  */
-const brokerFor = async ({ level, folder, hasOtherVersions, needsBroker }, server) => {
+const brokerFor = async ({ level, folder, needsBroker }, server) => {
   const isLibrary = folder.split('/')[0] === 'eventing';
-  if (isLibrary && !hasOtherVersions && process.env.TEST_AMQP_URL) return process.env.TEST_AMQP_URL;
+  if (isLibrary && server === undefined && process.env.TEST_AMQP_URL) return process.env.TEST_AMQP_URL;
   if (needsBroker && (isLibrary || level === 'e2e')) return sharedBroker(server);
   return undefined;
 };
@@ -51,7 +51,7 @@ const setupFor = async (job, worker) => {
   if (!needsServers(job.level)) return { node: process.execPath, env: { ...process.env, ...settings } };
   // Downloading a server blocks this process, so the jobs that need none start first.
   await setImmediate();
-  const other = job.hasOtherVersions ? provideOtherVersions() : undefined;
+  const other = await provideOtherVersions(job.level);
   const database = await startTestPostgres(worker, other?.postgres);
   const broker = await brokerFor(job, other?.rabbitmq);
   const env = { ...process.env, ...other?.env, ...settings, TEST_DATABASE_URL: database, TEST_AMQP_URL: broker };

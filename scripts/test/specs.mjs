@@ -10,18 +10,33 @@ import { levelOf, needsServers } from './selection.mjs';
 /** @typedef {{ specs: string[], grep?: string | undefined, isNarrowed: boolean }} Selection */
 
 /**
- * Whether a step runs a spec. A level runs its own specs, and three further steps repeat specs in another way.
+ * Whether a step runs a spec. A level runs its own specs, and four further steps repeat specs in another way.
  * @type {(step: string, spec: string) => boolean}
  */
 const belongsTo = (step, spec) => {
   const level = levelOf(spec);
   if (step === 'properties') return level === 'unit' && readFileSync(spec, 'utf8').includes('propertyRuns(');
   if (step === 'layouts') return (level === 'e2e' || level === 'long') && needsOfFolders[folderOf(spec)]?.layout !== undefined;
-  // Besides the library's specs, the console's `administered` spec is repeated, because RabbitMQ's permissions differ between its versions.
-  const dependsOnVersions = folderOf(spec).split('/')[0] === 'eventing' || spec.includes(`${sep}administered.`);
-  if (step === 'versions') return level !== 'release' && dependsOnVersions;
+  if (step === 'versions') return level !== 'release' && (dependsOnPostgres(spec) || dependsOnRabbitmq(spec));
+  if (step === 'newest') return level !== 'release' && needsServers(level) && dependsOnPostgres(spec);
   return level === step;
 };
+
+/**
+ * The specs of the library, the services' own SQL, the rebuild, and a whole shop that delivers orders.
+ * @type {(spec: string) => boolean}
+ */
+const dependsOnPostgres = (spec) => {
+  const folder = folderOf(spec);
+  if (folder.split('/')[0] === 'eventing') return !dependsOnRabbitmq(spec);
+  return levelOf(spec) === 'int' || folder === 'service-kit/views' || spec.includes(`${sep}hosted-database.`);
+};
+
+/**
+ * The library's transport, and the console's spec `administered`, because RabbitMQ's permissions differ between its versions.
+ * @type {(spec: string) => boolean}
+ */
+const dependsOnRabbitmq = (spec) => spec.includes(`${sep}transports${sep}rabbitmq${sep}`) || spec.includes(`${sep}administered.`);
 
 /**
  * The package of a spec with its folder below `test` or `test/features`, such as `eventing/cron`.
@@ -79,7 +94,6 @@ export const specJobs = (step, { specs, grep, isNarrowed }) => {
       layout,
       needsBroker,
       hasFewRuns: step === 'unit' && !isNarrowed,
-      hasOtherVersions: step === 'versions',
       seconds: files.reduce((sum, file) => sum + secondsOf(relative(root, file)), 0),
     };
   });

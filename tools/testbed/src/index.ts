@@ -1,4 +1,5 @@
 export { fromCondaForge } from './programs/conda-forge.js';
+export { findNewestNpmPostgres, providePostgresFromNpm } from './programs/npm-postgres.js';
 export { type DockerEngine, startDockerEngine } from './docker-engine.js';
 export { findProgram, programOrSkip, requireProgram } from './programs/provide.js';
 export { type FakeApi, useFakeApiFor } from './fake-api.js';

@@ -46,6 +46,12 @@ describe('The steps of the tests', () => {
     }
   });
 
+  it("run the library's SQL, the rebuild and a whole shop on the oldest and the newest PostgreSQL", () => {
+    for (const step of ['versions', 'newest'])
+      for (const name of ['eventing/test/queue/', 'voucher-reports.int', 'shadow-table.long', 'hosted-database.long'])
+        expect(filesOf(step).join(), step).to.contain(name);
+  });
+
   it('know the needs only of folders that have specs', () => {
     expect(jobsOf(...levels).map(({ folder }) => folder)).to.include.members(Object.keys(needsOfFolders));
   });
