@@ -96,7 +96,7 @@ export class RabbitMqEventBus extends EventBus {
       this.publishing.blocked ? { code: 'broker_blocked', message: blocked } : [],
       performance.now() - this.forbiddenAt < forbiddenMs ? { code: 'exchange_forbidden', message: forbidden } : [],
       this.declaration.recovery.problem ?? [],
-      this.undeclared.map((message) => ({ code: 'topology_incomplete', message })),
+      [...this.undeclared, ...this.declaration.refusals].map((message) => ({ code: 'topology_incomplete', message })),
     ].flat();
   }
 

@@ -2,10 +2,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Channel, ChannelModel } from 'amqplib';
 import type { Subscription } from '../../core/ports.js';
 import { matchesTopic } from '../../core/topics.js';
+import { messageOf } from './connect.js';
 import { type RenewableChannel, withRenewable } from './connection.js';
 import { Recovery } from './recovery.js';
 import {
   hasReplyCode,
+  isRefusal,
   namesOf,
   type QueueDefinition,
   queuesOf,
@@ -26,7 +28,8 @@ interface Findings {
 
 /**
  * Declares the exchange, queues and bindings. An existing queue with other arguments is used as it is, and reported once for each connection. An
- * existing exchange of another type is an error. What the account may not declare is expected to exist.
+ * existing exchange of another type is an error. What the account may not declare is expected to exist. A binding that the broker refuses
+ * stops nothing else: it stays in `refusals` until a later attempt succeeds.
  */
 export class Declaration {
   readonly exchange: string;
@@ -36,6 +39,8 @@ export class Declaration {
   private readonly addedDelays = new Set<number>();
   /** Services that `checkRoute` has reported. */
   private readonly bypassed = new Set<string>();
+  /** The explanation for each binding that the broker refused on the last attempt. */
+  private readonly refusedBindings = new Map<string, string>();
   private readonly findings = new WeakMap<ChannelModel, Findings>();
 
   constructor(
@@ -45,6 +50,10 @@ export class Declaration {
     this.namespace = topology.namespace;
     this.exchange = namesOf(topology.namespace, '').exchange;
     this.recovery = new Recovery(onError);
+  }
+
+  get refusals(): readonly string[] {
+    return [...this.refusedBindings.values()];
   }
 
   namesOf(service: string) {
@@ -254,11 +263,15 @@ export class Declaration {
 
   private async bindPattern(channel: RenewableChannel, queue: string, exchange: string, pattern: string): Promise<void> {
     const step = `bind the queue "${queue}" to "${pattern}" of the exchange "${exchange}"`;
+    // An account without the right to bind relies on an administrator, but a topic permission refuses this very pattern.
+    const mayNotBind = (error: unknown): boolean => lacksRight(error) && !messageOf(error).includes('access to topic');
     try {
-      if (!(await this.ifAllowed(channel, step, (open) => open.bindQueue(queue, exchange, pattern))))
-        this.reportOnce(channel, `the account may not ${step}. These events arrive only if this binding exists`);
+      const isBound = await this.ifAllowed(channel, step, (open) => open.bindQueue(queue, exchange, pattern), mayNotBind);
+      if (isBound) this.refusedBindings.delete(step);
+      else this.reportOnce(channel, `the account may not ${step}. These events arrive only if this binding exists`);
     } catch (error) {
-      if (!hasReplyCode(error, replyCodes.notFound)) throw error;
+      if (!isRefusal(error)) throw error;
+      if (!hasReplyCode(error, replyCodes.notFound)) return this.recordRefusal(step, error);
       const advice = String(error).includes('no exchange')
         ? 'the exchange does not exist. Create it, or correct its name'
         : 'the queue is not available. If the account lacks configure permission, an administrator must create it';
@@ -266,15 +279,29 @@ export class Declaration {
     }
   }
 
+  private recordRefusal(step: string, cause: unknown): void {
+    const message =
+      `RabbitMQ refuses to ${step}. Unless this binding already exists, the queue misses these events. Change the pattern or the ` +
+      `topic permission, and then republish them. RabbitMQ says: ${messageOf(cause)}`;
+    const isNew = !this.refusedBindings.has(step);
+    this.refusedBindings.set(step, message);
+    if (isNew) this.onError(new Error(message, { cause }));
+  }
+
   /** Resolves with false when the account lacks the right for this step. */
-  private async ifAllowed(channel: RenewableChannel, step: string, work: (open: Channel) => Promise<unknown>): Promise<boolean> {
+  private async ifAllowed(
+    channel: RenewableChannel,
+    step: string,
+    work: (open: Channel) => Promise<unknown>,
+    isForbidden = lacksRight,
+  ): Promise<boolean> {
     const { forbidden } = this.findingsOf(channel);
     if (forbidden.has(step)) return false;
     try {
       await channel.run(work);
       return true;
     } catch (error) {
-      if (!hasReplyCode(error, replyCodes.accessRefused)) throw error;
+      if (!isForbidden(error)) throw error;
       forbidden.add(step);
       return false;
     }
@@ -292,6 +319,8 @@ export class Declaration {
     return findings;
   }
 }
+
+const lacksRight = (error: unknown): boolean => hasReplyCode(error, replyCodes.accessRefused);
 
 const patternsIn = (services: Topology['services'], service: string): readonly string[] =>
   Object.hasOwn(services, service) ? (services[service] ?? []) : [];

@@ -120,3 +120,6 @@ export const replyCodes = { accessRefused: 403, notFound: 404, preconditionFaile
 
 /** Whether the broker answered with this AMQP reply code. */
 export const hasReplyCode = (error: unknown, code: number): boolean => isError(error) && 'code' in error && error.code === code;
+
+/** Whether the broker answered with any AMQP reply code. The error of a lost connection has none. */
+export const isRefusal = (error: unknown): boolean => isError(error) && 'code' in error && typeof error.code === 'number';

@@ -4,7 +4,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { freePort, type PrivateRabbitmq, programOrSkip, startRabbitmq } from '@ordermill/testbed';
+import { freePort, type PrivateRabbitmq, programOrSkip, startRabbitmq, until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { RabbitMqEventBus, type RabbitMqOptions } from '../../../src/transports/rabbitmq/bus.js';
 import { connectToBroker } from '../../../src/transports/rabbitmq/connect.js';
@@ -49,7 +49,7 @@ describe('RabbitMqEventBus on a broker with restrictions', () => {
     await writeFile(join(directory, 'advanced.config'), configOf(directory, tlsPort));
     broker = await startRabbitmq({ baseDir: directory });
     closing.unshift(broker.kill);
-    await writeFile(join(directory, 'enabled_plugins'), '[rabbitmq_auth_mechanism_ssl].\n');
+    await writeFile(join(directory, 'enabled_plugins'), '[rabbitmq_auth_mechanism_ssl, rabbitmq_consistent_hash_exchange].\n');
     await broker.rabbitmqctl('eval', `rabbit_plugins:ensure("${directory}/enabled_plugins").`);
     // In Erlang, because the locale decides how rabbitmqctl reads its arguments.
     await broker.rabbitmqctl(
@@ -97,6 +97,26 @@ describe('RabbitMqEventBus on a broker with restrictions', () => {
       expect((await handled.count(60)).map(({ id }) => id)).to.have.members(innocent.map(({ id }) => id));
     });
 
+    it('reports a pattern that a topic permission refuses, and binds it once it is allowed', async () => {
+      await setTopicPermissions('.*', '^stock');
+      const patterns = ['shop.*', 'stock.*'];
+      const { bus, errors } = open(broker.url, { topology: { namespace, services: { one: patterns }, retryDelays: [50, 150] } });
+      const { handled } = await serve(bus, { patterns });
+      await bus.publish(event());
+      await handled.count(1);
+      expect(bus.problems().map(({ code }) => code)).to.deep.equal(['topology_incomplete']);
+      expect(bus.problems()[0]?.message).to.include("access to topic 'shop.*'");
+      expect(errors.all).to.deep.equal([`Error: ${bus.problems()[0]?.message}`]);
+
+      await setTopicPermissions('.*', '.*');
+      await until(() => bus.problems().length === 0);
+      // RabbitMQ confirms a binding shortly before it routes by it, so the first event may be missed.
+      await until(async () => {
+        await bus.publish(testEvent('shop.opened', 'shop', 2));
+        return handled.all.some(({ type }) => type === 'shop.opened');
+      });
+    });
+
     it('repeats no other event when a refused one is tried again', async () => {
       const { bus } = open();
       const large = { ...event(), data: 'x'.repeat(100_000) };
@@ -107,9 +127,9 @@ describe('RabbitMqEventBus on a broker with restrictions', () => {
   });
 
   describe('on rights', () => {
-    const openWith = async (...rights: readonly [configure: string, write: string, read: string]) => {
-      await broker.rabbitmqctl('set_permissions', 'app', ...rights);
-      return open(`amqp://app:${encodeURIComponent(password)}@127.0.0.1:${broker.port}`);
+    const openWith = async (configure: string, write: string, read: string, options?: Partial<RabbitMqOptions>) => {
+      await broker.rabbitmqctl('set_permissions', 'app', configure, write, read);
+      return open(`amqp://app:${encodeURIComponent(password)}@127.0.0.1:${broker.port}`, options);
     };
     const declareAsAdministrator = () => open().bus.waiting('one');
 
@@ -130,6 +150,23 @@ describe('RabbitMqEventBus on a broker with restrictions', () => {
       await bus.publish(event());
       expect(await declareAsAdministrator()).to.equal(1);
       expect(errors.all.join(',')).to.include(`may not bind the queue "${namespace}.one" to "#"`);
+      expect(bus.problems()).to.deep.equal([]);
+    });
+
+    // RabbitMQ 4.3 calls a pattern with three `#` invalid. This type of exchange gives that answer in every version, unless the pattern is a number.
+    it('publishes and handles events although a pattern is invalid, and reports the cause', async () => {
+      await withChannel(broker.url, (channel) => channel.assertExchange(`${namespace}.events`, 'x-consistent-hash'));
+      const patterns = ['#.a.#.b.#', '1'];
+      const topology = { namespace, services: { one: patterns }, retryDelays: [50, 150] };
+      const { bus, errors } = await openWith('\\.one', '.*', '.*', { topology });
+      await errors.count(1);
+      expect(bus.problems().find(({ code }) => code === 'topology_incomplete')?.message).to.match(
+        /"#\.a\.#\.b\.#".*must be an integer/,
+      );
+      const { handled } = await serve(bus, { patterns });
+      await bus.publish(event());
+      await handled.count(1);
+      expect(bus.problems().map(({ code }) => code)).to.deep.equal(['topology_incomplete']);
     });
 
     it('names what is missing, and publishes when an administrator has created it', async () => {
