@@ -1,3 +1,4 @@
+import type { ProjectionResponse } from '@ordermill/contracts';
 import { eventually, repository } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { checkServices, type Finding } from '../../src/checks.js';
@@ -33,7 +34,9 @@ export const shopUpdateFrom = (scenario: typeof unfinishedOrders, release: strin
       const deliveredUnsubscribed = release === 'c1d40ef' ? delivered : [];
       await untilDelivered(servers, [...delivered, sent, unpaid, parked, retried, repeated.body.id], deliveredUnsubscribed);
       await expectReturn(shop, ...delivered);
-      await expectNoCaseAfterRebuild(servers, shop);
+      await rebuildViews(shop);
+      // A rebuild judges the balance of every stored payment.
+      expect((await shop.call('/api/payments/cases')).body.data).to.deep.equal([]);
     },
   };
 };
@@ -75,11 +78,11 @@ const expectReturn = async (shop: Shop, delivered: string, withoutItems: string)
   );
 };
 
-/** A rebuild judges the balance of every stored payment. It ends by replacing the table. */
-const expectNoCaseAfterRebuild = async (servers: ServerUrls, shop: Shop): Promise<void> => {
-  const readTableId = () => query(servers, 'payment', `select 'payments'::regclass::oid`);
-  const before = await readTableId();
-  expect((await shop.call('/api/ops/projections/payment/rebuild', {})).status).to.be.below(300);
-  await eventually(async () => expect(await readTableId()).to.not.deep.equal(before));
-  expect((await shop.call('/api/payments/cases')).body.data).to.deep.equal([]);
+export const rebuildViews = async (shop: Shop): Promise<void> => {
+  for (const name of ['order', 'payment', 'voucher'])
+    expect((await shop.call(`/api/ops/projections/${name}/rebuild`, {})).status).to.equal(202);
+  await eventually(async () => {
+    const { data } = (await shop.call('/api/ops/projections')).body as unknown as { data: ProjectionResponse[] };
+    expect(data.map(({ rebuild }) => rebuild?.error ?? rebuild?.status)).to.deep.equal(['done', 'done', 'done']);
+  });
 };

@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { eventually, mainOf, repository, startProgram, unpackRelease } from '@ordermill/testbed';
 import { expect } from 'chai';
-import { previousRelease } from './dumps.js';
-import { card, earlySharedOrders, mugs, unfinishedOrders, unfinishedSharedOrders } from './shop-scenario.js';
-import { shopUpdateFrom, untilDelivered } from './shop-updates.js';
+import { inherit, previousRelease } from './dumps.js';
+import { card, earlySharedOrders, mugs, query, unfinishedOrders, unfinishedSharedOrders } from './shop-scenario.js';
+import { rebuildViews, shopUpdateFrom, untilDelivered } from './shop-updates.js';
 import { type Shop, startShop, untilStatus } from './shop.js';
 import { itUpdates, onRabbitmq, useServers } from './support.js';
 
@@ -14,6 +14,25 @@ describe('The shop after an update', () => {
   );
 
   itUpdates([onRabbitmq(shopUpdateFrom(unfinishedOrders, previousRelease)), ...fromDumps]);
+
+  it('rebuilds the orders of 0.4.0, and empties the columns in which that release kept what it searched', async () => {
+    const withoutBroker = { databaseUrl: servers.databaseUrl };
+    await inherit(unfinishedOrders, '0.4.0', withoutBroker);
+    const old = await startShop(unpackRelease('0.4.0'), { DATABASE_URL: servers.databaseUrl });
+    await old.place({ reference: 'WEB-1', customer: { email: 'ada@example.com', name: 'Ada' } });
+    await old.end('SIGTERM');
+    const readSearched = () =>
+      query(
+        withoutBroker,
+        'order',
+        `select num_nonnulls(search_reference, search_email, search_name) as count from orders where reference = 'WEB-1'`,
+      );
+
+    const shop = await startShop(repository, { DATABASE_URL: servers.databaseUrl });
+    expect(await readSearched()).to.deep.equal([{ count: 3 }]);
+    await rebuildViews(shop);
+    expect(await readSearched()).to.deep.equal([{ count: 0 }]);
+  });
 
   it(`migrates while ${previousRelease} runs, works beside it, and can go back to it`, async () => {
     const env = { DATABASE_URL: servers.databaseUrl, AMQP_URL: servers.brokerUrl, IDEMPOTENCY_SECRET: 'the same for both' };
