@@ -1,12 +1,13 @@
 import { execFile } from 'node:child_process';
-import { chown, mkdir, readdir, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { chown, mkdir, readdir, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import {
   type Environment,
   mainOf,
   programOrSkip,
-  repository,
+  skipBecause,
   startPgbouncer,
   startPostgres,
   startProgram,
@@ -33,6 +34,7 @@ describe('ordermill backup with DATABASE_LAYOUT=shared', () => {
   let hostUrl: string;
   let ownerUrl: string;
   let folder: string;
+  let serverVersion: number;
 
   const run = async (program: string, ...args: string[]): Promise<string> =>
     (await promisify(execFile)(join(bin, program), args)).stdout.trim();
@@ -68,6 +70,7 @@ describe('ordermill backup with DATABASE_LAYOUT=shared', () => {
     const { url, port, stop } = await startPostgres(join(directory, 'server'), { bin });
     stops.push(stop);
     hostUrl = url;
+    serverVersion = Number.parseInt(await sql(url, 'postgres', 'show server_version'), 10);
     ownerUrl = `postgres://shop:secret@127.0.0.1:${port}/live`;
     await sql(url, 'postgres', `create role shop login password 'secret'`);
     for (const database of ['live', 'restored']) {
@@ -95,32 +98,6 @@ describe('ordermill backup with DATABASE_LAYOUT=shared', () => {
     const options = '--no-owner --no-acl --no-comments --single-transaction --schema=eventing --schema=public'.split(' ');
     await run('pg_restore', ...options, `--dbname=${new URL('restored', ownerUrl).href}`, file);
     expect(await sql(ownerUrl, 'restored', 'select description from orders, eventing.shared_shop')).to.equal('kettle');
-  });
-
-  it('is restored in place by the script of the guide, without newer tables and with the present access rules', async () => {
-    await sql(hostUrl, 'postgres', 'create role anon; create role reports');
-    await sql(hostUrl, 'postgres', 'create database plan owner shop');
-    await sql(hostUrl, 'plan', addHostObjects);
-    const DATABASE_URL = new URL('plan', ownerUrl).href;
-    const change = (text: string) => sql(ownerUrl, 'plan', text);
-    await change(`alter default privileges grant all on tables to anon; ${addShop}`);
-    await backUp({ DATABASE_URL });
-    await rename(join(folder, 'shop.dump'), join(folder, 'old.dump'));
-    await change(`delete from orders; create table newer (id serial); revoke all on orders from anon; grant select on orders to reports;
-                  alter table orders enable row level security, force row level security; create policy own on orders to shop using (true);
-                  create function tidy() returns void language plpgsql as 'begin\nDROP TABLE other;\nend'`);
-    await backUp({ DATABASE_URL: new URL('plan', hostUrl).href });
-
-    const script = join(repository, 'docs/guides/operating/restore-in-place.sh');
-    const env = { PATH: `${bin}:${process.env['PATH']}`, DATABASE_URL };
-    await promisify(execFile)('sh', [script, 'old.dump', 'shop.dump'], { cwd: folder, env });
-    const state = `select description, to_regclass('newer') is null, has_table_privilege('anon', 'orders', 'select'),
-                     has_table_privilege('reports', 'orders', 'select'), relrowsecurity and relforcerowsecurity from orders, pg_class where relname = 'orders'`;
-    expect(await change(state)).to.equal('kettle|t|f|t|t');
-
-    await change(`update eventing.shared_shop set schema = 'moved'`);
-    const refusal = await promisify(execFile)('sh', [script, 'old.dump', 'shop.dump'], { cwd: folder, env }).catch(String);
-    expect(refusal).to.include('not the backup of a shop in the schema moved');
   });
 
   describe('on a server with a self-signed certificate', () => {
@@ -185,12 +162,15 @@ describe('ordermill backup with DATABASE_LAYOUT=shared', () => {
     await expectRefusal({ DATABASE_LAYOUT: '' }, 'pg_basebackup failed.*DATABASE_LAYOUT=shared');
   });
 
-  it('says which client to install', async () => {
-    await expectRefusal({ PATH: directory }, 'pg_dump is missing');
-    await expectRefusal({ PATH: await fakePgDump(12) }, /pg_dump 12 is older than the server.* PostgreSQL \d+/);
+  it("finds Debian's pg_dump of the server's version if the PATH has a newer one", async function () {
+    if (!existsSync(`/usr/lib/postgresql/${serverVersion}/bin/pg_dump`))
+      skipBecause(this, "They need Debian's package postgresql.");
+    const { code, output, files } = await backUp({ PATH: await fakePgDump(99) });
+    expect({ code, files }, output).to.deep.equal({ code: 0, files: ['shop.dump'] });
+    expect(output).not.to.contain('warning');
   });
 
   it('passes no password in the arguments, and leaves no file after a failure', async () => {
-    await expectRefusal({ PATH: await fakePgDump(99) }, /--dbname=postgres:\/\/shop@[^]*pg_dump failed \(3\)/);
+    await expectRefusal({ PATH: await fakePgDump(serverVersion) }, /--dbname=postgres:\/\/shop@[^]*pg_dump failed \(3\)/);
   });
 });

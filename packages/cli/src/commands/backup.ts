@@ -1,11 +1,11 @@
-import { execFile, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { rename, rm, writeFile } from 'node:fs/promises';
-import { resolve } from 'node:path';
-import { promisify } from 'node:util';
+import { basename, resolve } from 'node:path';
 import { CommandFailure, type Terminal } from '@ordermill/console/cli';
 import type { Command } from 'commander';
+import { findPgDump } from '../find-pg-dump.js';
 import type { DumpSource } from '../shop-databases.js';
 import { withShopDatabases } from './eventing.js';
 
@@ -50,7 +50,7 @@ const copyServer = async (url: string, directory: string, terminal: Terminal): P
 };
 
 const dumpDatabase = async (url: string, source: DumpSource, file: string, terminal: Terminal): Promise<void> => {
-  await checkDumpVersion(source.version, terminal);
+  const pgDump = await findPgDump(source.version, terminal);
   const options = ['--format=custom', `--file=${file}`];
   for (const schema of source.unreadableSchemas) {
     terminal.stderr.write(`ordermill: leaving out the schema ${schema}, which this role cannot read\n`);
@@ -64,26 +64,20 @@ const dumpDatabase = async (url: string, source: DumpSource, file: string, termi
   // pg_dump keeps the mode of an existing file, but would create one that every user can read.
   await writeFile(file, '', { flag: 'wx', mode: 0o600 });
   try {
-    await runClient('pg_dump', url, options, terminal);
+    await runClient(pgDump, url, options, terminal);
   } catch (error) {
     await rm(file);
     throw error;
   }
 };
 
-const checkDumpVersion = async (serverVersion: number, { env }: Terminal): Promise<void> => {
-  const { stdout } = await promisify(execFile)('pg_dump', ['--version'], { env }).catch(explainMissing('pg_dump'));
-  const version = Number(/\d+/.exec(stdout)?.[0]);
-  if (version < serverVersion)
-    throw new CommandFailure(`pg_dump ${version} is older than the server. Install the client of PostgreSQL ${serverVersion}`);
-};
-
-const runClient = async (name: string, url: string, options: readonly string[], terminal: Terminal, advice = '') => {
+const runClient = async (program: string, url: string, options: readonly string[], terminal: Terminal, advice = '') => {
+  const name = basename(program);
   // Loaded late, because the other commands need no database driver.
   const { withLibpqConnection } = await import('../libpq-connection.js');
   await withLibpqConnection(url, terminal.env, async ({ dbname, env }) => {
     const args = [`--dbname=${dbname}`, '--no-password', ...options];
-    const child = spawn(name, args, { env, stdio: 'inherit', signal: terminal.interrupted });
+    const child = spawn(program, args, { env, stdio: 'inherit', signal: terminal.interrupted });
     await once(child, 'exit').catch(explainMissing(name));
     if (child.exitCode !== 0)
       throw new CommandFailure(`No backup was made: ${name} failed (${child.signalCode ?? child.exitCode})${advice}`);
