@@ -19,7 +19,7 @@ describe('The shop after an update', () => {
     const withoutBroker = { databaseUrl: servers.databaseUrl };
     await inherit(unfinishedOrders, '0.4.0', withoutBroker);
     const old = await startShop(unpackRelease('0.4.0'), { DATABASE_URL: servers.databaseUrl });
-    await old.place({ reference: 'WEB-1', customer: { email: 'ada@example.com', name: 'Ada' } });
+    await old.place({ reference: 'WEB-1', customer: { id: 'ada', email: 'ada@example.com', name: 'Ada' } });
     await old.end('SIGTERM');
     const readSearched = () =>
       query(
