@@ -54,7 +54,7 @@ from pg_depend d, pg_temp.identify(classid, objid, 0)
 where refclassid = 'pg_namespace'::regclass and refobjid in (select oid from schemas) and deptype = 'n' and schema is not null
   and (classid, objid) not in (select classid, objid from pg_depend where deptype = 'e');
 
--- Whatever a drop can take with it has a row here. Lower ids belong to PostgreSQL itself.
+-- Whatever a drop can take with it has a row here. Object ids below 16384 belong to PostgreSQL itself.
 -- A table's subscription, and its exclusion from a publication, count as outside, because no access rule brings them back.
 create temp view dependencies as
 select classid, objid, objsubid, refobjid, kind, name,
@@ -63,7 +63,7 @@ from (select classid, objid, objsubid, refobjid from pg_depend where objid >= 16
       union select 'pg_subscription'::regclass, srsubid, 0, srrelid from pg_subscription_rel) d,
   pg_temp.identify(classid, objid, objsubid);
 
--- The transaction sees only its own changes. Its locks come first, so that nobody adds a view on a table unnoticed.
+-- Repeatable read keeps other sessions' changes out of the comparison. The locks come first, so that nobody adds a view on a table unnoticed.
 select string_agg(name, ', ') as tables from contents
 where name = 'eventing.shared_shop' or case kind when 'table' then has_table_privilege(objid, 'update') end \gset
 begin isolation level repeatable read;
@@ -87,7 +87,7 @@ do $$ declare problems text; begin
     from old_dependencies o full join dependencies n using (classid, objid, objsubid, refobjid)
     where (o.objid is null or n.objid is null) and coalesce(o.is_outside, n.is_outside)
     union
-    -- This includes another role's object that the backup lacks, because an undo would give it to the shop.
+    -- This includes another role's object that the backup lacks, because an undo would create it with the shop's role as its owner.
     select format('%s %s, which belongs to %s', o.kind, name, o.owner)
     from old_contents o left join contents n using (classid, name), shop
     where o.owner <> coalesce(n.owner, shop.owner) and not (o.is_part and n.owner is null)
@@ -95,7 +95,7 @@ do $$ declare problems text; begin
   if problems is not null then raise exception E'The restore would drop or change:\n%', problems; end if;
 end $$;
 
--- The access rules assume PostgreSQL's own defaults, so this takes back default privileges and the backup's row-level security.
+-- The access rules assume PostgreSQL's own defaults, so this revokes what ALTER DEFAULT PRIVILEGES has granted, and turns row-level security off.
 -- A routine or type that only the backup has gets no rules, so this does not open it to everybody.
 select format('revoke all on %s %s from %s', target, name, string_agg(coalesce(nullif(grantee, 0)::regrole::text, 'public'), ', ')),
   format('grant all on %s %s to %s', target, name, owner),

@@ -5,7 +5,7 @@ import { CommandFailure, type Terminal } from '@ordermill/console/cli';
 
 /**
  * Resolves with the path of a pg_dump for a server of this major version. It warns if there is only a newer one, because that writes
- * a format that the server's pg_restore cannot read, and its own pg_restore sends settings that the server does not know.
+ * a format that the server's pg_restore cannot read, and the newer pg_restore sends settings that the server does not know.
  */
 export const findPgDump = async (serverVersion: number, { env, stderr }: Pick<Terminal, 'env' | 'stderr'>): Promise<string> => {
   const installed: { path: string; version: number }[] = [];

@@ -2,7 +2,7 @@
 import type { RebuildConnection } from './rebuild-connection.js';
 
 interface OtherColumn {
-  /** Quoted. */
+  /** Quoted as an SQL identifier. */
   readonly name: string;
   /** An SQL expression of the column's type. */
   readonly defaultValue: string;
@@ -27,7 +27,7 @@ const selectOtherColumns = `
   where attrelid = to_regclass($1) and attnum > 0 and not attisdropped and attgenerated = '' and attname <> all($2::text[])
   order by attnum`;
 
-/** False if the column is empty, or has its default in every row. Values are compared as text, because types such as `json` have no `=`. */
+/** False if the column is null in every row, or has its default in every row. Values are compared as text, because types such as `json` have no `=`. */
 const hasOwnValues = async (client: RebuildConnection, table: string, { name, defaultValue }: OtherColumn): Promise<boolean> => {
   const { rows } = await client.query(`
     select where exists (select from ${table} where ${name}::text is not null)

@@ -6,7 +6,7 @@ import type { RebuildConnection } from './rebuild-connection.js';
 import { type Difference, listDifferences, listGrantees, type Stage } from './table-differences.js';
 import { readTableParts, type TablePart } from './table-parts.js';
 
-// All later transactions wait behind this lock.
+// While `lockLive` waits for its lock, all new queries on the table wait behind it.
 const maxLockWaitMs = 100;
 
 /**

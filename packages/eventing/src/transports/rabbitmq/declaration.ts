@@ -263,7 +263,8 @@ export class Declaration {
 
   private async bindPattern(channel: RenewableChannel, queue: string, exchange: string, pattern: string): Promise<void> {
     const step = `bind the queue "${queue}" to "${pattern}" of the exchange "${exchange}"`;
-    // An account without the right to bind relies on an administrator, but a topic permission refuses this very pattern.
+    // If the account may not bind at all, we assume that an administrator has created the binding. If a topic permission refuses only this
+    // pattern, that is recorded as a refusal.
     const mayNotBind = (error: unknown): boolean => lacksRight(error) && !messageOf(error).includes('access to topic');
     try {
       const isBound = await this.ifAllowed(channel, step, (open) => open.bindQueue(queue, exchange, pattern), mayNotBind);
@@ -282,7 +283,7 @@ export class Declaration {
   private recordRefusal(step: string, cause: unknown): void {
     const message =
       `RabbitMQ refuses to ${step}. Unless this binding already exists, the queue misses these events. Change the pattern or the ` +
-      `topic permission, and then republish them. RabbitMQ says: ${messageOf(cause)}`;
+      `topic permission, and then republish the missed events. RabbitMQ says: ${messageOf(cause)}`;
     const isNew = !this.refusedBindings.has(step);
     this.refusedBindings.set(step, message);
     if (isNew) this.onError(new Error(message, { cause }));

@@ -130,7 +130,7 @@ export class OrderKeys implements Background {
   }
 }
 
-/** Makes the replicas rewrite the keys of all orders. A rebuild needs this, because it changes orders without an event. */
+/** Makes `turn` differ from `complete_turn_v2`, so that all keys are rewritten. A rebuild needs this, because it changes orders without an event. */
 export const outdateAllKeys = 'update order_keys_turn set turn = turn + 1';
 
 /** For a program that may only read. It searches the keys that the shop has written so far, which lag by a few seconds. */
@@ -162,7 +162,7 @@ const readWork = `
      from (select position, id from order_changes order by position limit ${changesPerStep}) oldest) as changes
   from order_keys_turn`;
 
-// This includes orders that a rebuild has removed, because their keys would take up room on a page.
+// This includes orders that a rebuild has removed, because their keys would shorten the pages of a search.
 const readIdsToRewrite = `
   (select id from orders where id <= $1 order by id desc limit $2)
   union
