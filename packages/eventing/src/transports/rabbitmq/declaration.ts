@@ -28,7 +28,7 @@ interface Findings {
 
 /**
  * Declares the exchange, queues and bindings. An existing queue with other arguments is used as it is, and reported once for each connection. An
- * existing exchange of another type is an error. What the account may not declare is expected to exist. A binding that the broker refuses
+ * existing exchange of another type is an error. What the account may not declare is expected to exist. A binding that the broker calls invalid
  * stops nothing else: it stays in `refusals` until a later attempt succeeds.
  */
 export class Declaration {
@@ -263,13 +263,10 @@ export class Declaration {
 
   private async bindPattern(channel: RenewableChannel, queue: string, exchange: string, pattern: string): Promise<void> {
     const step = `bind the queue "${queue}" to "${pattern}" of the exchange "${exchange}"`;
-    // If the account may not bind at all, we assume that an administrator has created the binding. If a topic permission refuses only this
-    // pattern, that is recorded as a refusal.
-    const mayNotBind = (error: unknown): boolean => lacksRight(error) && !messageOf(error).includes('access to topic');
     try {
-      const isBound = await this.ifAllowed(channel, step, (open) => open.bindQueue(queue, exchange, pattern), mayNotBind);
-      if (isBound) this.refusedBindings.delete(step);
-      else this.reportOnce(channel, `the account may not ${step}. These events arrive only if this binding exists`);
+      const isAllowed = await this.ifAllowed(channel, step, (open) => open.bindQueue(queue, exchange, pattern));
+      this.refusedBindings.delete(step);
+      if (!isAllowed) this.reportOnce(channel, `the account may not ${step}. These events arrive only if this binding exists`);
     } catch (error) {
       if (!isRefusal(error)) throw error;
       if (!hasReplyCode(error, replyCodes.notFound)) return this.recordRefusal(step, error);
@@ -282,27 +279,22 @@ export class Declaration {
 
   private recordRefusal(step: string, cause: unknown): void {
     const message =
-      `RabbitMQ refuses to ${step}. Unless this binding already exists, the queue misses these events. Change the pattern or the ` +
-      `topic permission, and then republish the missed events. RabbitMQ says: ${messageOf(cause)}`;
+      `RabbitMQ refuses to ${step}. Unless this binding already exists, the queue misses these events. Change the pattern, ` +
+      `and then republish the missed events. RabbitMQ says: ${messageOf(cause)}`;
     const isNew = !this.refusedBindings.has(step);
     this.refusedBindings.set(step, message);
     if (isNew) this.onError(new Error(message, { cause }));
   }
 
   /** Resolves with false when the account lacks the right for this step. */
-  private async ifAllowed(
-    channel: RenewableChannel,
-    step: string,
-    work: (open: Channel) => Promise<unknown>,
-    isForbidden = lacksRight,
-  ): Promise<boolean> {
+  private async ifAllowed(channel: RenewableChannel, step: string, work: (open: Channel) => Promise<unknown>): Promise<boolean> {
     const { forbidden } = this.findingsOf(channel);
     if (forbidden.has(step)) return false;
     try {
       await channel.run(work);
       return true;
     } catch (error) {
-      if (!isForbidden(error)) throw error;
+      if (!hasReplyCode(error, replyCodes.accessRefused)) throw error;
       forbidden.add(step);
       return false;
     }
@@ -320,8 +312,6 @@ export class Declaration {
     return findings;
   }
 }
-
-const lacksRight = (error: unknown): boolean => hasReplyCode(error, replyCodes.accessRefused);
 
 const patternsIn = (services: Topology['services'], service: string): readonly string[] =>
   Object.hasOwn(services, service) ? (services[service] ?? []) : [];

@@ -4,7 +4,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { freePort, type PrivateRabbitmq, programOrSkip, startRabbitmq, until } from '@ordermill/testbed';
+import { freePort, type PrivateRabbitmq, programOrSkip, startRabbitmq } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { RabbitMqEventBus, type RabbitMqOptions } from '../../../src/transports/rabbitmq/bus.js';
 import { connectToBroker } from '../../../src/transports/rabbitmq/connect.js';
@@ -97,24 +97,15 @@ describe('RabbitMqEventBus on a broker with restrictions', () => {
       expect((await handled.count(60)).map(({ id }) => id)).to.have.members(innocent.map(({ id }) => id));
     });
 
-    it('reports a pattern that a topic permission refuses, and binds it once it is allowed', async () => {
-      await setTopicPermissions('.*', '^stock');
-      const patterns = ['shop.*', 'stock.*'];
-      const { bus, errors } = open(broker.url, { topology: { namespace, services: { one: patterns }, retryDelays: [50, 150] } });
-      const { handled } = await serve(bus, { patterns });
+    it('has no problem if a topic permission refuses a binding that an administrator has created', async () => {
+      await open().bus.waiting('one');
+      await setTopicPermissions('.*', '^$');
+      const { bus, errors } = open();
+      const { handled } = await serve(bus);
       await bus.publish(event());
       await handled.count(1);
-      expect(bus.problems().map(({ code }) => code)).to.deep.equal(['topology_incomplete']);
-      expect(bus.problems()[0]?.message).to.include("access to topic 'shop.*'");
-      expect(errors.all).to.deep.equal([`Error: ${bus.problems()[0]?.message}`]);
-
-      await setTopicPermissions('.*', '.*');
-      await until(() => bus.problems().length === 0);
-      // RabbitMQ confirms a binding shortly before it routes by it, so the first event may be missed.
-      await until(async () => {
-        await bus.publish(testEvent('shop.opened', 'shop', 2));
-        return handled.all.some(({ type }) => type === 'shop.opened');
-      });
+      expect(errors.all.join(',')).to.include('may not bind the queue');
+      expect(bus.problems()).to.deep.equal([]);
     });
 
     it('repeats no other event when a refused one is tried again', async () => {
