@@ -6,7 +6,7 @@ import { expect } from 'chai';
 import pg from 'pg';
 import { PostgresOrderQueries } from '../../../src/adapters/postgres/order-queries.js';
 import { PostgresPaymentSummaries } from '../../../src/adapters/postgres/payment-summaries.js';
-import { OrderKeys } from '../../../src/adapters/postgres/search/order-keys.js';
+import { OrderKeys, outdateAllKeys } from '../../../src/adapters/postgres/search/order-keys.js';
 import { orderModule } from '../../../src/order.module.js';
 
 /** The smaller of two sizes. The larger has ten times as many orders. */
@@ -101,6 +101,37 @@ describe('Lists of orders', () => {
       await database.pool.query('vacuum analyze');
       expect(await buffersOf(database, { search: 'unknown' })).to.be.below(withManyUsers + 20);
     } finally {
+      await database.close();
+    }
+  });
+});
+
+describe('A rewrite of the search keys', () => {
+  it('reads only a small part of the keys in one step, also without statistics', async () => {
+    const { database } = await openTestDatabase(orderModule);
+    await database.pool.query(`
+      alter table order_keys set (autovacuum_enabled = false);
+      insert into order_keys select md5(n::text)::uuid, key::text, '', now() from generate_series(1, 10000) n, generate_series(1, 5) key;
+      ${outdateAllKeys}`);
+    const client = await database.pool.connect();
+    // The statistics of a transaction count only its own statements, so all of them must use this connection.
+    const query = async ({ text, values = [] }: Parameters<Database['query']>[0]) =>
+      (await client.query<object>(text, [...values])).rows;
+    const counted = Object.create(database, { query: { value: query } }) as Database;
+    try {
+      // With PostgreSQL's own defaults, as the plan must not depend on the connection's settings. Parallel workers would count separately.
+      await client.query(
+        'begin; set local enable_seqscan = on; set local plan_cache_mode = auto; set local max_parallel_workers_per_gather = 0',
+      );
+      await new OrderKeys(counted, new PostgresPaymentSummaries(counted)).catchUp();
+      const { rows } = await client.query<{ read: number; deleted: number }>(`
+        select (seq_tup_read + idx_tup_fetch)::integer as read, n_tup_del::integer as deleted
+        from pg_stat_xact_user_tables where relname = 'order_keys'`);
+      expect(rows[0]?.deleted).to.equal(2_500);
+      expect(rows[0]?.read).to.be.below(10_000);
+    } finally {
+      await client.query('rollback');
+      client.release();
       await database.close();
     }
   });

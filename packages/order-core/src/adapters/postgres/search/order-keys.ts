@@ -162,11 +162,17 @@ const readWork = `
      from (select position, id from order_changes order by position limit ${changesPerStep}) oldest) as changes
   from order_keys_turn`;
 
-// This includes orders that a rebuild has removed, because their keys would shorten the pages of a search.
+// This includes orders that a rebuild has removed, because their keys would shorten the pages of a search. `with_keys` jumps through
+// the index from one id to the next, because `select distinct` can read the whole table if it has no statistics.
 const readIdsToRewrite = `
+  with recursive with_keys (id, position) as (
+    select (select id from order_keys where id <= $1 order by id desc limit 1), 1
+    union all
+    select (select id from order_keys where id < with_keys.id order by id desc limit 1), position + 1
+    from with_keys where id is not null and position < $2::integer)
   (select id from orders where id <= $1 order by id desc limit $2)
   union
-  (select distinct id from order_keys where id <= $1 order by id desc limit $2)
+  select id from with_keys where id is not null
   order by id desc limit $2`;
 
 // In both statements, `offset 0` makes PostgreSQL look up each order, whatever its statistics say. Items can be large, and apart from
