@@ -22,8 +22,11 @@ export const findLostColumns = async (
 
 const selectOtherColumns = `
   select quote_ident(attname) as name,
-         format('(%s)::%s', coalesce(pg_get_expr(adbin, adrelid), 'null'), format_type(atttypid, atttypmod)) as "defaultValue"
-  from pg_attribute left join pg_attrdef on adrelid = attrelid and adnum = attnum
+         format('(%s)::%s', coalesce(pg_get_expr(adbin, adrelid), pg_get_expr(typdefaultbin, 0), 'null'),
+                format_type(atttypid, atttypmod)) as "defaultValue"
+  from pg_attribute
+  join pg_type on pg_type.oid = atttypid
+  left join pg_attrdef on adrelid = attrelid and adnum = attnum
   where attrelid = to_regclass($1) and attnum > 0 and not attisdropped and attgenerated = '' and attname <> all($2::text[])
   order by attnum`;
 
@@ -31,6 +34,6 @@ const selectOtherColumns = `
 const hasOwnValues = async (client: RebuildConnection, table: string, { name, defaultValue }: OtherColumn): Promise<boolean> => {
   const { rows } = await client.query(`
     select where exists (select from ${table} where ${name}::text is not null)
-             and exists (select from ${table} where ${name}::text collate "C" is distinct from ${defaultValue}::text)`);
+             and exists (select from ${table} where ${name}::text collate "C" is distinct from ${defaultValue}::text collate "C")`);
   return rows.length > 0;
 };

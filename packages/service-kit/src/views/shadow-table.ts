@@ -126,7 +126,7 @@ export class ShadowTable {
     if (lost.length > 0)
       throw new Error(
         `${this.live} has columns that are not part of the view, and whose values a rebuild would lose: ${lost.join(', ')}. ` +
-          'Move the values to a table of your own, and drop or empty these columns',
+          'Move the values to a table of your own, and drop these columns',
       );
   }
 

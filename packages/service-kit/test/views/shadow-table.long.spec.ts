@@ -162,7 +162,8 @@ describe('The table that replaces a view', () => {
 
   it('accepts columns that are empty or generated, have only their default, or are former ones of the view', async () => {
     await host.query(`
-      alter table accounts add empty json, add unfilled int, add shout text generated always as (upper(name)) stored,
+      create domain region as text not null default 'north';
+      alter table accounts add region region, add sorted text default ('a' collate "POSIX"), add empty json, add unfilled int, add shout text generated always as (upper(name)) stored,
         add fee numeric(5, 2) not null default 0, add former text;
       ${addRows}; update accounts set former = name; alter table accounts alter unfilled set default 1`);
     await begin();
