@@ -41,7 +41,7 @@ describe('The data directory of the embedded PostgreSQL', () => {
 
     const shop = await startWithOwnPostgres(repository);
     await addOrderAndReadAll(shop);
-    // The first rebuild replaces tables that the old server has created, and the second those of the new server.
+    // The first rebuild replaces tables that the old server has created. The second replaces tables that the new server has created.
     await rebuildViews(shop);
     await rebuildViews(shop);
     await shop.end('SIGTERM');
