@@ -68,7 +68,8 @@ export const createAccessControl = (options: AccessControlOptions): RunningAcces
     if (auth.mode === 'static') return staticSignIn(auth, begin);
     const { OIDC_CLIENT_ID: clientId } = settings;
     if (clientId === undefined || publicUrl === undefined) return withoutSignIn;
-    return openIdSignIn({ issuer: auth.issuer, clientId, publicUrl, settings, authenticator, database, sessions, begin, log });
+    const { issuer, audience } = auth;
+    return openIdSignIn({ issuer, audience, clientId, publicUrl, settings, authenticator, database, sessions, begin, log });
   };
   const signIn = signInMethod();
   const identify = identifyUser({ authenticator, sessions, cookie, signIn, publicUrl });

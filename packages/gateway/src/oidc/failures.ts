@@ -33,15 +33,17 @@ export const readFailure = async (cause: unknown): Promise<Failure> => {
   return isError(cause) && cause.cause instanceof Response ? { cause, status: cause.cause.status } : { cause };
 };
 
+const tryAgainCodes: ReadonlySet<string | undefined> = new Set(['temporarily_unavailable', 'server_error', 'slow_down']);
+
 /** RFC 6749 prescribes `invalid_client`, but some providers send `unauthorized_client` or only a status. */
 export const refusesClient = ({ status, code }: Failure): boolean => {
-  if (status === undefined || code === 'invalid_grant') return false;
+  if (status === undefined || code === 'invalid_grant' || tryAgainCodes.has(code)) return false;
   return status === 401 || status === 403 || code === 'invalid_client' || code === 'unauthorized_client';
 };
 
 /** A refusal ends a session, so an error page without an OAuth error, which may come from a proxy, counts as an outage. */
 export const isRefusal = ({ cause, status = 400, code }: Failure): boolean => {
-  if (code !== undefined) return status < 500 && status !== 429;
+  if (code !== undefined) return status < 500 && status !== 408 && status !== 429 && !tryAgainCodes.has(code);
   return cause instanceof client.ClientError && /INVALID_RESPONSE|CLAIM|JWT/.test(cause.code ?? '');
 };
 

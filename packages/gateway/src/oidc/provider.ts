@@ -66,8 +66,19 @@ export class Provider {
     );
   }
 
+  /**
+   * Sends the scope only after `invalid_request`, because a provider may refuse a scope that it did not grant (RFC 6749, section 6).
+   * Entra ID needs the scope if one application is both client and API (AADSTS90009).
+   */
   refresh(refreshToken: string): Promise<TokenResponse> {
-    return this.request([refreshToken], (configuration) => client.refreshTokenGrant(configuration, refreshToken));
+    return this.request([refreshToken], async (configuration) => {
+      try {
+        return await client.refreshTokenGrant(configuration, refreshToken);
+      } catch (error) {
+        if (!(error instanceof client.ResponseBodyError) || error.error !== 'invalid_request') throw error;
+        return client.refreshTokenGrant(configuration, refreshToken, { scope: this.options.scope });
+      }
+    });
   }
 
   /** Revokes a refresh token, if the provider supports it (RFC 7009). */
@@ -81,13 +92,13 @@ export class Provider {
   }
 
   /** Returns the URL where the browser signs out of the provider, if there is one. */
-  async endSessionUrl(idToken: string): Promise<string | undefined> {
+  async endSessionUrl(idToken: string | undefined): Promise<string | undefined> {
     const { preferred: configuration } = await this.configurations();
     if (configuration.serverMetadata().end_session_endpoint === undefined) return undefined;
     const back = new URL('/', this.options.callbackUrl).href;
+    const hint = idToken === undefined ? {} : { id_token_hint: idToken };
     // Amazon Cognito needs `logout_uri` instead of the standard's parameter. Providers ignore parameters that they do not know.
-    return client.buildEndSessionUrl(configuration, { id_token_hint: idToken, post_logout_redirect_uri: back, logout_uri: back })
-      .href;
+    return client.buildEndSessionUrl(configuration, { ...hint, post_logout_redirect_uri: back, logout_uri: back }).href;
   }
 
   /**

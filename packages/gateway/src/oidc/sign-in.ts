@@ -8,10 +8,12 @@ import type { BeginSession, SignInMethod } from '../sessions/sign-in.js';
 import type { AccessSettings } from '../settings.js';
 import { GrantUsedUp, ProviderRefusal } from './failures.js';
 import { type Checks, Provider } from './provider.js';
-import { readUser, TokenRefresher } from './tokens.js';
+import { hasAudience, readUser, TokenRefresher } from './tokens.js';
 
 interface OpenIdSignInOptions {
   readonly issuer: string;
+  /** Services accept the provider's tokens for this audience. */
+  readonly audience: string;
   readonly clientId: string;
   readonly publicUrl: string;
   readonly settings: AccessSettings;
@@ -24,7 +26,7 @@ interface OpenIdSignInOptions {
 
 /** Signs in at an OpenID provider: authorization code with PKCE, state and nonce. */
 export const openIdSignIn = (options: OpenIdSignInOptions): SignInMethod => {
-  const { issuer, clientId, publicUrl, settings, authenticator, database, sessions, begin, log } = options;
+  const { issuer, audience, clientId, publicUrl, settings, authenticator, database, sessions, begin, log } = options;
   const provider = new Provider({
     issuer,
     clientId,
@@ -125,7 +127,9 @@ export const openIdSignIn = (options: OpenIdSignInOptions): SignInMethod => {
     tokenFor: (id, session) => refresher.tokenFor(id, session),
     signOut: async (tokens) => {
       if (tokens.refresh) await revoke(tokens.refresh);
-      return tokens.id ? provider.endSessionUrl(tokens.id) : undefined;
+      if (!tokens.id) return undefined;
+      // The URL stays in the browser's history, so it must not contain a token that services accept.
+      return provider.endSessionUrl(hasAudience(tokens.id, audience) ? undefined : tokens.id);
     },
   };
 };

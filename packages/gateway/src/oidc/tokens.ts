@@ -39,6 +39,13 @@ const nameIn = (claims: Readonly<Record<string, unknown>> = {}): string | undefi
     .find((value): value is string => typeof value === 'string' && value !== '')
     ?.slice(0, maxNameLength);
 
+/** Only reads the claim, because the ID token of a session was verified when it arrived. */
+export const hasAudience = (idToken: string, audience: string): boolean => {
+  const [, payload = ''] = idToken.split('.');
+  const { aud } = JSON.parse(Buffer.from(payload, 'base64url').toString()) as { readonly aud: string | readonly string[] };
+  return [aud].flat().includes(audience);
+};
+
 // A token is refreshed this long before it expires. One gateway claims the refresh, for at most `claimMs`.
 const aheadMs = 30_000;
 const claimMs = 10_000;

@@ -6,13 +6,16 @@ import { listening } from '../support/servers.js';
 
 type Method = 'basic' | 'post';
 type Answer = readonly [status: number, body: object, headers?: Readonly<Record<string, string>>];
+/** With `withScope`, a request that has a scope gets that answer instead. */
+type Answers = Readonly<Record<Method, Answer> & { withScope?: Answer }>;
 
 const granted: Answer = [200, { token_type: 'Bearer', access_token: 'new' }];
 const invalidClient: Answer = [401, { error: 'invalid_client' }];
 
 /** A provider that lists both methods, and gives each its own answer. */
-const start = async (answers: Readonly<Record<Method, Answer>>, ofRevocation = answers) => {
+const start = async (answers: Answers, ofRevocation = answers) => {
   const methods: Method[] = [];
+  const scopes: (string | null)[] = [];
   const issuer: string = await listening((request, response) => {
     const send = ([status, body, headers]: Answer): void =>
       void response.writeHead(status, { 'Content-Type': 'application/json', ...headers }).end(JSON.stringify(body));
@@ -27,11 +30,16 @@ const start = async (answers: Readonly<Record<Method, Answer>>, ofRevocation = a
     }
     const method = request.headers.authorization === `Basic ${btoa('my-shop:hunter_2%2B')}` ? 'basic' : 'post';
     methods.push(method);
-    void text(request).then(() => send(request.url === '/token' ? answers[method] : ofRevocation[method]));
+    const chosen = request.url === '/token' ? answers : ofRevocation;
+    void text(request).then((form) => {
+      const scope = new URLSearchParams(form).get('scope');
+      scopes.push(scope);
+      return send(scope !== null && chosen.withScope ? chosen.withScope : chosen[method]);
+    });
   });
   const options = { issuer, clientId: 'my-shop', clientSecret: 'hunter_2+', scope: 'openid', parameters: '' };
   const provider = new Provider({ ...options, callbackUrl: 'http://localhost:8000/auth/callback' });
-  return { provider, methods, refresh: () => provider.refresh('old-token').catch((error: unknown) => error) };
+  return { provider, methods, scopes, refresh: () => provider.refresh('old-token').catch((error: unknown) => error) };
 };
 
 describe('The client at an OpenID provider', () => {
@@ -92,6 +100,32 @@ describe('The client at an OpenID provider', () => {
     expect(await refresh()).to.include({ message: 'the provider answered 403, invalid_grant, [hidden] was revoked' });
     expect(methods).to.deep.equal(['post']);
   });
+
+  it('repeats a refresh with the scope if the provider needs one, as Entra ID does', async () => {
+    const post: Answer = [400, { error: 'invalid_request', error_description: 'AADSTS90009' }];
+    const { refresh, scopes } = await start({ post, basic: invalidClient, withScope: granted });
+    expect(await refresh()).to.include({ access_token: 'new' });
+    expect(scopes).to.deep.equal([null, 'openid']);
+  });
+
+  it('reports a refusal if the scope does not help', async () => {
+    const { refresh, scopes } = await start({ post: [400, { error: 'invalid_request' }], basic: invalidClient });
+    expect(await refresh()).to.be.instanceOf(ProviderRefusal);
+    expect(scopes).to.have.length(2);
+  });
+
+  for (const [status, error] of [
+    [400, 'temporarily_unavailable'],
+    [400, 'server_error'],
+    [400, 'slow_down'],
+    [403, 'temporarily_unavailable'],
+    [408, 'request_timeout'],
+  ] as const)
+    it(`reports ${status} ${error} as an outage, so that the session stays`, async () => {
+      const { refresh, methods } = await start({ post: [status, { error }], basic: invalidClient });
+      expect(await refresh()).to.include({ kind: 'unavailable' });
+      expect(methods).to.deep.equal(['post']);
+    });
 
   it('signs out with the parameters of the standard and of Amazon Cognito', async () => {
     const { provider } = await start({ post: granted, basic: granted });

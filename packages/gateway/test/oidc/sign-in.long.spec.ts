@@ -144,6 +144,15 @@ describe('Sign-in at an OpenID provider', () => {
     expect(started.provider.revoked).to.have.length(1);
   });
 
+  for (const passed of ['id_token', 'access_token'])
+    it(`gives the browser no token at sign-out if services accept the ID token, and get the ${passed}`, async () => {
+      const started = await start(1, { OIDC_PASSED_TOKEN: passed, OIDC_AUDIENCE: 'portal' });
+      started.provider.accessTokens.audience = 'portal';
+      expect(await signIn(started, 'root')).to.equal('/orders?x=1');
+      const { redirect } = (await (await started.browser.post('/auth/sign-out')).json()) as { redirect: string };
+      expect([...new URL(redirect).searchParams.keys()]).to.have.members(['client_id', 'post_logout_redirect_uri', 'logout_uri']);
+    });
+
   it('ends at sign-out even if the provider is unreachable', async () => {
     const started = await start();
     await signIn(started);
@@ -191,6 +200,14 @@ describe('Expired token', () => {
     await started.database.query({ text: "update sessions set tokens_expire_at = now() + interval '20 s'" });
     started.provider.rejectRequests();
     expect(await started.browser.user()).to.deep.include({ id: 'ann' });
+  });
+
+  it('is refreshed at a provider that did not grant every scope', async () => {
+    const started = await start(1, { OIDC_SCOPE: 'openid unknown' });
+    await signIn(started);
+    await started.database.query({ text: "update sessions set tokens_expire_at = now() - interval '1 s'" });
+    expect(await started.browser.user()).to.deep.include({ id: 'ann' });
+    expect(started.provider.refreshed).to.have.length(1);
   });
 
   it('ends the session if the provider rejects the refresh token', async () => {

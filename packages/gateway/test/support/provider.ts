@@ -4,7 +4,7 @@ import { Provider } from 'oidc-provider';
 import { Browser } from './gateways.js';
 import { endAfterTest, urlOf } from './servers.js';
 
-/** Starts an OpenID provider. Its access tokens have the audience `shop`. */
+/** Starts an OpenID provider. Its access tokens have the audience `shop`, unless a test changes `accessTokens`. */
 export const startProvider = async (publicUrl: string) => {
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
@@ -17,6 +17,7 @@ export const startProvider = async (publicUrl: string) => {
   endAfterTest(close);
   const issuer = urlOf(server);
   const roles: Record<string, string[]> = { root: ['admin'], packer: ['depot'] };
+  const accessTokens = { audience: 'shop' };
   const provider = new Provider(issuer, {
     clients: [
       {
@@ -40,7 +41,7 @@ export const startProvider = async (publicUrl: string) => {
         enabled: true,
         defaultResource: () => 'urn:shop',
         useGrantedResource: () => true,
-        getResourceServerInfo: () => ({ scope: '', audience: 'shop', accessTokenFormat: 'jwt', accessTokenTTL: 600 }),
+        getResourceServerInfo: () => ({ scope: '', ...accessTokens, accessTokenFormat: 'jwt', accessTokenTTL: 600 }),
       },
     },
   });
@@ -61,7 +62,7 @@ export const startProvider = async (publicUrl: string) => {
     response.writeHead(429, { 'Content-Type': 'application/json' }).end('{"error":"too_many_requests"}');
   });
   const rejectRequests = (): void => void (isBusy = true);
-  return { issuer, refreshed, revoked, tokenErrors, close, rejectRequests };
+  return { issuer, accessTokens, refreshed, revoked, tokenErrors, close, rejectRequests };
 };
 
 /** Signs in and consents at the provider. Returns the URL to which the provider sends the browser back. */

@@ -3,7 +3,6 @@ import { createServer, type Server } from 'node:http';
 import { freePort } from '@ordermill/testbed';
 import { Provider } from 'oidc-provider';
 
-const audience = 'shop';
 const client = { id: 'portal', secret: 'secret-of-the-portal' };
 
 const servers: Server[] = [];
@@ -16,7 +15,8 @@ after('close the identity providers', () => {
 });
 
 /** Starts an OpenID provider that accepts every login, and returns the environment of a shop that uses it. */
-export const startIdentityProvider = async () => {
+export const startIdentityProvider = async ({ hasOwnAudience = true } = {}) => {
+  const audience = hasOwnAudience ? 'shop' : client.id;
   const port = await freePort();
   const server = createServer().listen(port, '127.0.0.1');
   await once(server, 'listening');

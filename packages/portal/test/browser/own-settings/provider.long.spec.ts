@@ -20,19 +20,32 @@ describe('Signing in to the portal at an OpenID provider', () => {
   const begin = (page: Page) => page.getByRole('link', { name: 'Continue to sign in' }).click();
 
   /** Signs in at the provider and agrees. */
-  const consent = async (page: Page): Promise<void> => {
-    await page.waitForURL(`${provider.issuer}/interaction/**`);
+  const consent = async (page: Page, issuer = provider.issuer): Promise<void> => {
+    await page.waitForURL(`${issuer}/interaction/**`);
     await page.getByPlaceholder('Enter any login').fill('ann');
     await page.getByPlaceholder('and password').fill('any');
     await page.getByRole('button', { name: 'Sign-in' }).click();
     await page.getByRole('button', { name: 'Continue' }).click();
   };
 
-  const signIn = async (page: Page, path = '/'): Promise<void> => {
+  const signIn = async (page: Page, path = '/', issuer = provider.issuer): Promise<void> => {
     await page.goto(path);
     await begin(page);
-    await consent(page);
+    await consent(page, issuer);
     await page.getByRole('button', { name: 'Account of Name of ann' }).waitFor();
+  };
+
+  /** Signs out, and waits until the provider asks for a login again. Returns the address of the provider's page for signing out. */
+  const signOut = async (page: Page, issuer = provider.issuer): Promise<string> => {
+    await goTo(page, '/profile', 'Profile');
+    await page.getByRole('main').getByRole('button', { name: 'Sign out' }).click();
+    await page.waitForURL(`${issuer}/session/end**`);
+    const address = page.url();
+    await page.getByRole('button', { name: 'Yes, sign me out' }).click();
+    await page.getByRole('heading', { name: 'Sign in' }).waitFor();
+    await begin(page);
+    await page.getByPlaceholder('Enter any login').waitFor();
+    return address;
   };
 
   it('returns to the page that was asked for, where orders can be placed', async () => {
@@ -62,13 +75,14 @@ describe('Signing in to the portal at an OpenID provider', () => {
     await page.getByRole('button', { name: 'Account of Name of ann' }).waitFor();
     await expect(page).toHaveURL('/vouchers');
 
-    await goTo(page, '/profile', 'Profile');
-    await page.getByRole('main').getByRole('button', { name: 'Sign out' }).click();
-    await page.waitForURL(`${provider.issuer}/session/end**`);
-    await page.getByRole('button', { name: 'Yes, sign me out' }).click();
-    await page.getByRole('heading', { name: 'Sign in' }).waitFor();
-    await begin(page);
-    await page.waitForURL(`${provider.issuer}/interaction/**`);
+    expect(await signOut(page)).toContain('id_token_hint=');
+  });
+
+  it('also ends at the provider without the ID token, if the API has no audience of its own', async () => {
+    const { issuer, env } = await startIdentityProvider({ hasOwnAudience: false });
+    const { page } = await visit((await openShop(env)).url);
+    await signIn(page, '/', issuer);
+    expect(await signOut(page, issuer)).not.toContain('id_token_hint');
   });
 
   it('explains a failure, and can be tried again', async () => {
