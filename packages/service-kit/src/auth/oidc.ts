@@ -61,13 +61,13 @@ export class OidcAuthenticator extends Authenticator {
       return undefined;
     }
     const { rolesClaim, adminRole, warehouseRole } = this.settings;
-    const { name, email, email_verified: isVerified } = claims;
+    const { name, email } = claims;
     return {
       userId: claims.sub,
       roles: rolesIn(claims, rolesClaim, adminRole, warehouseRole),
       expiresAt: new Date(claims.exp * 1_000),
       ...(isPlainText(name) && { name }),
-      ...(isPlainText(email) && isVerified !== false && { email }),
+      ...(isPlainText(email) && isEmailVerified(claims) !== false && { email }),
     };
   }
 
@@ -115,13 +115,19 @@ type Claims = Readonly<Record<string, unknown>>;
  */
 export const rolesIn = (claims: Claims, path: string, adminRole: string, warehouseRole = ''): readonly string[] => {
   // An address that is not verified may belong to another user.
-  if (path === 'email' && claims['email_verified'] !== true) return [];
+  if (path === 'email' && isEmailVerified(claims) !== true) return [];
   const roles = [claimAt(claims, path)].flat().filter((role) => typeof role === 'string');
   const makesAdmin = (role: string): boolean => isListed(role, path, adminRole);
   const makesWarehouse = (role: string): boolean => isListed(role, path, warehouseRole);
   const harmless = roles.filter((role) => !makesAdmin(role) && !makesWarehouse(role) && !keyRoles.some((ours) => ours === role));
   if (roles.some(makesAdmin)) return ['admin', ...harmless];
   return roles.some(makesWarehouse) ? ['warehouse', ...harmless] : harmless;
+};
+
+/** Undefined if the token does not say. Some providers, such as Amazon Cognito, can send the claim as a string. */
+const isEmailVerified = ({ email_verified: claim }: Claims): boolean | undefined => {
+  if (claim === true || claim === 'true') return true;
+  return claim === false || claim === 'false' ? false : undefined;
 };
 
 const isListed = (role: string, path: string, list: string): boolean => {

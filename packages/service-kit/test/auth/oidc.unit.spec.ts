@@ -36,9 +36,13 @@ describe('OidcAuthenticator', () => {
     const authenticator = authenticatorOf(provider);
     const claims = { name: 'Ann', email: 'ann@example.org' };
     expect(await authenticator.authenticate(await provider.sign(claims))).to.include(claims);
-    expect(await authenticator.authenticate(await provider.sign({ ...claims, email_verified: false }))).to.not.have.property(
-      'email',
-    );
+    const read = async (verified: unknown) =>
+      authenticator.authenticate(await provider.sign({ ...claims, email_verified: verified }));
+    for (const verified of [true, 'true']) expect(await read(verified)).to.include(claims);
+    for (const verified of [false, 'false'])
+      expect(await read(verified))
+        .to.include({ name: 'Ann' })
+        .and.not.have.property('email');
   });
 
   it('accepts a provider with a path in its issuer', async () => {
@@ -216,8 +220,9 @@ describe('rolesIn', () => {
 
   it('accepts a verified e-mail address as a role', () => {
     const email = 'ann@example.org';
-    expect(rolesIn({ email, email_verified: true }, 'email', email)).to.deep.equal(['admin']);
-    expect(rolesIn({ email, email_verified: false }, 'email', email)).to.deep.equal([]);
+    const rolesWith = (verified: unknown) => rolesIn({ email, email_verified: verified }, 'email', email);
+    for (const verified of [true, 'true']) expect(rolesWith(verified)).to.deep.equal(['admin']);
+    for (const verified of [false, 'false', 'yes', 1, ['true']]) expect(rolesWith(verified)).to.deep.equal([]);
     expect(rolesIn({ email }, 'email', email)).to.deep.equal([]);
   });
 });
