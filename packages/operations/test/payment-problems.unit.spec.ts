@@ -9,6 +9,7 @@ const messagesOf = async (
   refusals: readonly KeyRefusal[],
   cases: readonly Partial<PaymentCase>[] = [],
   unknown: readonly UnknownPayment[] = [],
+  hasRefusedPage = false,
 ): Promise<string> => {
   const common = { orderId: '01a1fcaa-8b52-7417-a60b-52b7150fb667', amount: '20.00', currency: 'EUR', reason: null, dueBy: null };
   const database = {
@@ -16,6 +17,7 @@ const messagesOf = async (
     columnsOf: async () => ['disputes'],
     query: async ({ text }: { readonly text: string }) => {
       if (text.includes('unknown_payments')) return unknown;
+      if (text.includes('status = 400')) return hasRefusedPage ? [{}] : [];
       return text.includes('gateway_refusals') ? refusals : cases.map((each) => ({ ...common, ...each }));
     },
   };
@@ -39,6 +41,12 @@ describe('The problems of payments', () => {
     expect(await messagesOf([])).to.equal('');
     expect(await messagesOf(refused(401))).to.match(/^Stripe refuses the key in STRIPE_SECRET_KEY.*$/);
     expect(await messagesOf(refused(403))).to.include('STRIPE_SECRET_KEY read events, write refunds');
+  });
+
+  it('name a refused payment page, and do not blame the key', async () => {
+    expect(await messagesOf([], [], [], true))
+      .to.match(/^Stripe refused to open a payment page/)
+      .and.not.include('STRIPE_SECRET_KEY');
   });
 
   it('ask to return a bank transfer, and not to repeat its refund', async () => {

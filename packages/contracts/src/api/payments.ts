@@ -535,7 +535,7 @@ export const stripeOperations = {
     }),
     body: stripeEvent,
     responses: { 200: { description: 'The event was received.', body: stripeWebhookResponse } },
-    problems: ['invalid_signature', 'service_unavailable', 'store_unavailable', 'gateway_unavailable', 'starting'],
+    problems: ['invalid_signature', 'thin_event', 'service_unavailable', 'store_unavailable', 'gateway_unavailable', 'starting'],
     examples: {
       forged: {
         summary: 'A forged event',

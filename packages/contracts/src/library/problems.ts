@@ -43,6 +43,7 @@ export const problems = {
     fault: { path: 'body', message: 'no definition of "order.paid"' },
   },
   invalid_signature: { status: 400, means: 'The signature does not match the body, or is too old.' },
+  thin_event: { status: 400, means: 'Stripe sent a thin event, but the webhook needs snapshot events.' },
   request_aborted: { status: 400, means: 'The request ended before its body.' },
   unauthenticated: { status: 401, means: 'There is no token, or it is not valid.' },
   card_declined: { status: 402, means: 'The card was declined. The order can still be paid.' },

@@ -9,6 +9,7 @@ import {
   undecidedCase,
 } from '@ordermill/contracts';
 import {
+  hasRefusedPage,
   type KeyRefusal,
   listKeyRefusals,
   listOpenCases,
@@ -31,16 +32,18 @@ const problemCodes = {
 const groupOf = ({ kind, reason }: PaymentCase): keyof typeof problemCodes =>
   kind === 'payment' && (reason === unbalancedCase || reason === undecidedCase) ? reason : kind;
 
-/** A refused key of Stripe, money without an order, stopped refunds and open disputes, the most urgent first. */
+/** A key or page that Stripe refuses, money without an order, stopped refunds and open disputes, the most urgent first. */
 export const paymentProblems = async (database: ServiceDatabase): Promise<readonly SystemProblem[]> => {
-  const [refusals, unknown, cases] = await Promise.all([
+  const [refusals, isPageRefused, unknown, cases] = await Promise.all([
     listKeyRefusals(database),
+    hasRefusedPage(database),
     listUnknownPayments(database),
     listOpenCases(database),
   ]);
   const more = cases.length - mostShown;
   return [
     ...(refusals.length > 0 ? [{ code: 'gateway_key_refused', message: explainKey(refusals) }] : []),
+    ...(isPageRefused ? [{ code: 'payment_page_refused', message: refusedPage }] : []),
     ...(unknown.length > 0 ? [{ code: 'payment_without_order', message: explainUnknown(unknown) }] : []),
     ...cases.slice(0, mostShown).map((each) => ({
       code: problemCodes[groupOf(each)],
@@ -57,6 +60,9 @@ const explainKey = (refusals: readonly KeyRefusal[]): string =>
   refusals.some(({ status }) => status === 401)
     ? 'Stripe refuses the key in STRIPE_SECRET_KEY, so no card is charged or refunded. Set a valid key, and restart the payment service.'
     : `Stripe does not let the key in STRIPE_SECRET_KEY ${refusals.map(({ request }) => request).join(', ')}. Add the permissions in Stripe's dashboard.`;
+
+const refusedPage =
+  "Stripe refused to open a payment page because of the shop's request or account, so customers may be unable to pay. The payment service's log names the request. Look it up in Stripe's dashboard.";
 
 const maxUnknownShown = 10;
 

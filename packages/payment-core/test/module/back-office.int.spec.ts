@@ -4,12 +4,14 @@ import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { randomUUID } from 'node:crypto';
 import sinon from 'sinon';
-import { listKeyRefusals } from '../../src/adapters/postgres/operations.js';
+import { hasRefusedPage, listKeyRefusals } from '../../src/adapters/postgres/operations.js';
 import { stripeClient } from '../../src/adapters/gateways/stripe/gateway.js';
+import { StripeRefusalWatch } from '../../src/adapters/gateways/stripe/refusal-watch.js';
 import { ChangeEmail } from '../../src/application/collecting/change-email.js';
 import { type FakeStripe, secretKey } from '../support/fake-stripe.js';
 import { keys, type PaymentService, startWithStripe } from '../support/payment-service.js';
 import { disputeDeadline } from '../support/stripe-objects.js';
+import { invalidParameter } from '../support/stripe-requests.js';
 
 const card = '4242424242424242';
 
@@ -263,6 +265,30 @@ describe('The back office of payments', () => {
       stripe.refusesKey = undefined;
       await service.checkout(id);
       await refusalsBecome('');
+    });
+
+    it('a refused page is logged, and recorded until Stripe opens one', async () => {
+      const database: OperatedDatabase = { columnsOf: async () => ['request'], query: (each) => service.database.query(each) };
+      const isRecorded = async (): Promise<boolean> => {
+        await service.get(StripeRefusalWatch).drain();
+        return hasRefusedPage(database);
+      };
+      const [earlier, id] = [await service.place(), await service.place()];
+      await service.checkout(earlier);
+      const creating = sinon.stub(stripe.sessions, 'create').returns(invalidParameter('mode', 'parameter_unknown'));
+      const { status, body } = await service.checkout(id).finally(() => creating.restore());
+      expect([status, body.code]).to.deep.equal([402, 'checkout_refused']);
+      expect(body.detail).to.include('The shop has a problem');
+      expect(service.output().join()).to.include('request req_1, code parameter_unknown, parameter mode');
+      expect(await isRecorded()).to.equal(true);
+      expect(await listKeyRefusals(database)).to.deep.equal([]);
+
+      await service.cancel(earlier);
+      await service.settled(earlier);
+      expect(stripe.sessions.of(earlier)[0]).to.include({ status: 'expired' });
+      expect(await isRecorded(), 'after a page was closed').to.equal(true);
+      expect((await service.checkout(id)).status).to.equal(200);
+      expect(await isRecorded()).to.equal(false);
     });
   });
 });

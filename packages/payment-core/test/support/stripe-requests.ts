@@ -24,6 +24,7 @@ const knownParameters: Readonly<Record<string, readonly string[]>> = {
     `${price}[currency]`,
     `${price}[product_data][name]`,
     `${price}[unit_amount]`,
+    'managed_payments[enabled]',
     'metadata[]',
     'mode',
     'payment_intent_data[description]',
@@ -51,7 +52,7 @@ export const refuseParameters = (request: string, form: Form): Answer | undefine
   return undefined;
 };
 
-export const invalidParameter = (param: string, code?: string): Answer =>
+export const invalidParameter = (param?: string, code?: string): Answer =>
   refused(400, 'invalid_request_error', '', '', { param, code });
 
 /** One page of a list, newest first. */

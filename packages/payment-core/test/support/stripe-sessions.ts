@@ -15,6 +15,8 @@ export class StripeSessions {
   readonly forms = new Map<string, Form>();
   /** For a test that moves the shop's clock, because a session must expire within a day. */
   clockAheadMs = 0;
+  /** Whether the account uses Managed Payments unless a request turns that off, as some new accounts do. */
+  isManagedByDefault = false;
   private readonly sessions = new Map<string, Session>();
 
   constructor(
@@ -27,7 +29,9 @@ export class StripeSessions {
     const expiresAt = Number(form['expires_at']);
     const amount = Number(form['line_items[0][price_data][unit_amount]']) * Number(form['line_items[0][quantity]']);
     if (form['mode'] !== 'payment' || !form['success_url'] || !amount) return invalid('parameter_missing');
-    if (!(expiresAt >= created + 1_800 && expiresAt <= created + 86_400)) return invalid('parameter_invalid_integer');
+    if (!(expiresAt >= created + 1_800 && expiresAt <= created + 86_400)) return invalidParameter('expires_at');
+    // Managed Payments chooses the methods itself, and needs a tax code, which the fake does not know.
+    if ((form['managed_payments[enabled]'] ?? String(this.isManagedByDefault)) === 'true') return invalidParameter();
     if (amount < 50) return invalid('amount_too_small');
     if (offeredMethods(form).length === 0) return invalidParameter('allowed_payment_method_types');
     if (form['customer_email']?.endsWith('.invalid'))

@@ -59,8 +59,10 @@ class PagesOnly extends PaymentGateway {
   }
 }
 
+const watch = { recordRefusedPage: (reason: string): void => print(`Stripe refused to open a page: ${reason}`) };
+
 const createGateway = (): PaymentGateway => {
-  const gateway = new StripeGateway(stripe, new SystemClock());
+  const gateway = new StripeGateway(stripe, new SystemClock(), {}, watch);
   return sendsCards ? gateway : new PagesOnly(gateway);
 };
 

@@ -1,5 +1,5 @@
 import { Database } from '@ordermill/eventing/event-sourcing';
-import { Clock } from '@ordermill/kernel';
+import { Clock, Warnings } from '@ordermill/kernel';
 import { type Background, ConfigurationError, type Resolve, type ServiceModule, type Wiring } from '@ordermill/service-kit';
 import { Stripe } from 'stripe';
 import { PaymentGateway } from '../../application/ports/payment-gateway.js';
@@ -13,8 +13,8 @@ import { ProviderSettings } from './provider-list.js';
 import { SimulatedGateway, SimulatedGatewaySettings } from './simulated/gateway.js';
 import { simulatedPageRoutes } from './simulated/page-routes.js';
 import { stripeClient, StripeGateway } from './stripe/gateway.js';
-import { forgetKeyRefusals, StripeKeyWatch } from './stripe/key-watch.js';
 import { StripePageSettings } from './stripe/methods.js';
+import { forgetRefusals, StripeRefusalWatch } from './stripe/refusal-watch.js';
 import { StripeSweep } from './stripe/sweep.js';
 import { eventHandler, stripeWebhook, StripeWebhookSettings } from './stripe/webhook.js';
 
@@ -30,7 +30,7 @@ abstract class GatewayChoice {
 }
 
 /** Binds the gateway that the settings choose. Like a team's own provider, each has a class, and may have routes and background work. */
-export const wireGateway = ({ provide, value }: Wiring, settings: ServiceSettings): void => {
+export const wireGateway = ({ use, provide, value }: Wiring, settings: ServiceSettings): void => {
   const { gateway, providers, simulation, stripe, stripeMethods } = settings;
   const takesMoreThanCards = stripe && stripeMethods?.some((method) => method !== 'card');
   value(ProviderSettings, { ...providers, main: gateway, ...(takesMoreThanCards && { mainLabel: 'Stripe' }) });
@@ -38,7 +38,8 @@ export const wireGateway = ({ provide, value }: Wiring, settings: ServiceSetting
     value(Stripe, stripeClient(stripe));
     value(StripeWebhookSettings, { secret: stripe.webhookSecret });
     value(StripePageSettings, { methods: stripeMethods });
-    provide(PaymentGateway, StripeGateway, Stripe, Clock, StripePageSettings);
+    use(StripeRefusalWatch, Stripe, Database, Clock, Warnings);
+    provide(PaymentGateway, StripeGateway, Stripe, Clock, StripePageSettings, StripeRefusalWatch);
     value(GatewayChoice, { setting: 'stripe', type: StripeGateway, adapters: (get) => stripeAdapters(get, stripe.secretKey) });
   } else if (gateway === 'custom') {
     provide(PaymentGateway, MissingGateway);
@@ -66,21 +67,23 @@ export const gatewayAdapters = (get: Resolve): GatewayAdapters => {
 };
 
 const stripeAdapters = (get: Resolve, secretKey: string): GatewayAdapters => {
+  if (secretKey.startsWith('pk_'))
+    get(Warnings).warn('STRIPE_SECRET_KEY is a publishable key, so every payment will fail. Set a secret key, sk_… or rk_….');
   const sweep = new StripeSweep(get(Stripe), get(Database), secretKey, eventHandler(get));
-  const keyWatch = new StripeKeyWatch(get(Stripe), get(Database), get(Clock));
+  const watch = get(StripeRefusalWatch);
   const background: Background = {
     start: (onError) => {
-      keyWatch.start(onError);
+      watch.start(onError);
       sweep.start(onError);
     },
-    drain: () => sweep.drain().then(() => keyWatch.drain()),
+    drain: () => sweep.drain().then(() => watch.drain()),
   };
   return { openRouter: stripeWebhook(get), background };
 };
 
 const simulatedAdapters = (get: Resolve): GatewayAdapters => ({ openRouter: simulatedPageRoutes(get) });
 
-const customAdapters = (get: Resolve): GatewayAdapters => ({ background: forgetKeyRefusals(get(Database)) });
+const customAdapters = (get: Resolve): GatewayAdapters => ({ background: forgetRefusals(get(Database)) });
 
 const findProblem = (get: Resolve, setting: string, isReplaced: boolean): string | undefined => {
   const gateway = get(PaymentGateway);

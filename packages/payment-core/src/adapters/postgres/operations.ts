@@ -41,6 +41,14 @@ export interface KeyRefusal {
 export const listKeyRefusals = async (database: OperatedDatabase): Promise<readonly KeyRefusal[]> =>
   (await hasTable(database, 'gateway_refusals'))
     ? database.query<KeyRefusal>({
-        text: `select request, status from gateway_refusals where refused_at > now() - interval '1 day' order by request`,
+        text: `select request, status from gateway_refusals
+               where status in (401, 403) and refused_at > now() - interval '1 day' order by request`,
       })
     : [];
+
+/** Whether Stripe has refused a payment page in the last day because of the shop's request or account, and has opened none since. */
+export const hasRefusedPage = async (database: OperatedDatabase): Promise<boolean> => {
+  if (!(await hasTable(database, 'gateway_refusals'))) return false;
+  const text = `select from gateway_refusals where status = 400 and refused_at > now() - interval '1 day'`;
+  return (await database.query({ text })).length > 0;
+};

@@ -14,7 +14,7 @@ import {
 import type { PaymentEvent } from '../../domain/events.js';
 import { type AtProvider, conflict, paymentNotFound, type PaymentState, type StoredPayment } from '../../domain/payment.js';
 import { failures } from '../../domain/refunds/refund.js';
-import { amountTooSmall, gatewayUnavailable } from '../ports/payment-gateway.js';
+import { amountTooSmall, gatewayUnavailable, shopProblem } from '../ports/payment-gateway.js';
 import type { ProviderDirectory } from '../ports/providers.js';
 import type { RefundIds } from '../ports/refunds.js';
 import type { PaymentRepository } from '../ports/repositories.js';
@@ -206,5 +206,9 @@ const expectAccess = (request: CheckoutRequest, payment: StoredPayment): void =>
 const refusal = (code: string, payment: StoredPayment, { offered }: ProviderDirectory): DomainError => {
   if (code === 'amount_too_small') return amountTooSmall(payment, { hasOtherProviders: offered.length > 1 });
   if (code === failures.unknown) return gatewayUnavailable();
-  return new DomainError('payment-required', 'checkout_refused', `The payment gateway did not open a payment page: ${code}.`);
+  const message =
+    code === shopProblem
+      ? 'The shop has a problem with this payment method. Nothing was charged. Ask the shop for another way to pay.'
+      : `The payment gateway did not open a payment page: ${code}.`;
+  return new DomainError('payment-required', 'checkout_refused', message);
 };

@@ -148,6 +148,9 @@ const asLoggedCause = (cause: unknown): unknown => {
   return typeof message === 'string' ? new Error(message) : cause;
 };
 
+/** The code of a page that was refused because of the shop's request or account, which the customer cannot change. */
+export const shopProblem = 'shop_problem';
+
 /** The portal shows this message to the customer. */
 export const amountTooSmall = ({ amount, currency }: Charge, { hasOtherProviders = false } = {}): DomainError => {
   const advice = hasOtherProviders ? 'Choose another way to pay.' : 'Ask the shop for another way to pay.';

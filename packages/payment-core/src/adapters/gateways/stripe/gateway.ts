@@ -18,6 +18,7 @@ import { labelled } from './labels.js';
 import type { StripePageSettings } from './methods.js';
 import { StripePages } from './pages.js';
 import { readReport, sendRefund } from './refunds.js';
+import type { RefusedPages } from './refusal-watch.js';
 
 export interface StripeOptions {
   readonly secretKey: string;
@@ -63,9 +64,10 @@ export class StripeGateway extends PaymentGateway {
     private readonly stripe: Stripe,
     private readonly clock: Clock,
     { methods = ['card'] }: StripePageSettings = {},
+    watch?: RefusedPages,
   ) {
     super();
-    this.pages = new StripePages(stripe, methods);
+    this.pages = new StripePages(stripe, methods, watch);
   }
 
   override charge(charge: GatewayCharge, card: Card): Promise<ChargeOutcome> {

@@ -1,24 +1,27 @@
 import { orderNumberOf } from '@ordermill/contracts';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Stripe } from 'stripe';
-import type { GatewayCheckout, PaymentPages } from '../../../application/ports/payment-gateway.js';
+import { type GatewayCheckout, type PaymentPages, shopProblem } from '../../../application/ports/payment-gateway.js';
 import type { PageState } from '../../../domain/collecting/checkout.js';
 import { failures } from '../../../domain/refunds/refund.js';
 import { fromStripeAmount, stripeAmount } from './amounts.js';
 import { isInvalid, isKeyBusy, isKeySpent, isMissing, isRejected, withSafeErrors } from './errors.js';
 import { labelled } from './labels.js';
+import type { RefusedPages } from './refusal-watch.js';
 
 const whileBusy = { tries: 10, pauseMs: 300 };
 const clockDifferenceSeconds = 300;
+const shortestLifetimeMs = 30 * 60_000;
 
 /**
- * Stripe Checkout. A page is a session, and its idempotency key is the id of the checkout. If `methods` change between two requests
- * for a checkout, as in a deploy, Stripe refuses the key, and the first session is looked up.
+ * Stripe Checkout. A page is a session, and its idempotency key is the id of the checkout. If the parameters change between two requests
+ * for a checkout, as with other `methods` or another release, Stripe refuses the key, and the first session is looked up.
  */
 export class StripePages implements PaymentPages {
   constructor(
     private readonly stripe: Stripe,
     private readonly methods: readonly string[],
+    private readonly watch?: RefusedPages,
   ) {}
 
   open(checkout: GatewayCheckout): Promise<PageState> {
@@ -31,8 +34,11 @@ export class StripePages implements PaymentPages {
         return session.lastResponse.headers['idempotent-replayed'] === 'true' ? await this.read(session.id) : stateOf(session);
       } catch (error) {
         if (isKeySpent(error)) return this.find(checkout);
-        if (isRejected(error)) return { status: 'refused', code: error.code ?? `invalid ${error.param ?? 'request'}` };
-        throw error;
+        if (!isRejected(error)) throw error;
+        const { requestId, code, param } = error;
+        if (belongsToOrder(error, checkout)) return { status: 'refused', code: code ?? `invalid ${param ?? 'request'}` };
+        this.watch?.recordRefusedPage(`request ${requestId ?? 'unknown'}, code ${code ?? 'none'}, parameter ${param ?? 'none'}`);
+        return { status: 'refused', code: shopProblem };
       }
     });
   }
@@ -99,6 +105,14 @@ export class StripePages implements PaymentPages {
   }
 }
 
+/** Every other refusal counts as a problem of the shop, so that one which we did not foresee reaches the operator. */
+const belongsToOrder = ({ rawType, code, param }: Stripe.errors.StripeError, { expiresAt }: GatewayCheckout): boolean => {
+  if (rawType === 'card_error' || code === 'amount_too_small' || code === 'amount_too_large') return true;
+  // A checkout that is repeated late has too little time left.
+  if (param === 'expires_at') return Date.parse(expiresAt) - Date.now() < shortestLifetimeMs;
+  return /\b(unit_amount|currency)\b/.test(param ?? '');
+};
+
 const parametersOf = (
   { checkoutId, orderId, currency, returnUrl, expiresAt, label }: GatewayCheckout,
   units: number,
@@ -112,6 +126,8 @@ const parametersOf = (
     // This is only a filter: Stripe leaves out the methods that do not suit the account, the currency or the amount.
     allowed_payment_method_types: [...methods],
     adaptive_pricing: { enabled: false },
+    // Some accounts default to Managed Payments, where Stripe is the seller, adds tax and refuses a list of methods.
+    managed_payments: { enabled: false },
     success_url: returnUrl,
     cancel_url: returnUrl,
     expires_at: secondsOf(expiresAt),

@@ -18,8 +18,17 @@ export abstract class StripeWebhookSettings {
 
 // Anybody can send a wrong signature, so the warnings must not fill the log.
 const warnEveryMs = 60_000;
-const refusedSignature =
-  "refused a Stripe webhook because of its signature. If Stripe's dashboard shows failed deliveries, check STRIPE_WEBHOOK_SECRET and this server's clock";
+const refusals = {
+  invalid_signature: {
+    detail: 'The signature does not match the body, or is too old.',
+    warning:
+      "refused a Stripe webhook because of its signature. If Stripe's dashboard shows failed deliveries, check STRIPE_WEBHOOK_SECRET and this server's clock",
+  },
+  thin_event: {
+    detail: 'This is a thin event. Create a webhook that sends snapshot events instead.',
+    warning: "refused a thin event from Stripe. In Stripe's dashboard, replace the webhook with one that sends snapshot events",
+  },
+};
 
 /**
  * Receives Stripe's events. The service does not trust them: after each, it asks Stripe for the current state.
@@ -31,16 +40,20 @@ export const stripeWebhook = (get: Resolve): Router<PrincipalState> => {
   if (secret === undefined) return router;
   const handleEvent = eventHandler(get);
   const clock = get(Clock);
-  let warnedAt = -Infinity;
+  const warnedAt = { invalid_signature: -Infinity, thin_event: -Infinity };
   router.post(stripeOperations.receiveStripeEvent.path, async (ctx) => {
-    const event = verifiedEvent(await readBytes(ctx), ctx.get('Stripe-Signature'), secret);
+    const body = await readBytes(ctx);
+    const signature = ctx.get('Stripe-Signature');
+    const event = verified(() => Stripe.webhooks.constructEvent(body, signature, secret));
     if (!event) {
+      const thinEvent = verified(() => get(Stripe).parseEventNotification(body, signature, secret));
+      const code = thinEvent ? 'thin_event' : 'invalid_signature';
       const now = clock.now().getTime();
-      if (now - warnedAt >= warnEveryMs) {
-        warnedAt = now;
-        ctx.state.log.warn(refusedSignature);
+      if (now - warnedAt[code] >= warnEveryMs) {
+        warnedAt[code] = now;
+        ctx.state.log.warn(refusals[code].warning);
       }
-      throw new HttpProblem(400, 'invalid_signature', 'The signature does not match the body, or is too old.');
+      throw new HttpProblem(400, code, refusals[code].detail);
     }
     await handleEvent(event, (err) => ctx.state.log.error({ err }, 'a Stripe event needs attention'));
     ctx.body = { received: true };
@@ -48,9 +61,10 @@ export const stripeWebhook = (get: Resolve): Router<PrincipalState> => {
   return router;
 };
 
-const verifiedEvent = (body: Buffer, signature: string, secret: string): Stripe.Event | undefined => {
+/** Undefined if the signature is wrong, or if the event is not of the kind that `parse` reads. */
+const verified = <Event>(parse: () => Event): Event | undefined => {
   try {
-    return Stripe.webhooks.constructEvent(body, signature, secret);
+    return parse();
   } catch {
     // Drops the library's error, which contains the body.
     return undefined;

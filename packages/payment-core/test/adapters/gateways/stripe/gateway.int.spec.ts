@@ -5,7 +5,7 @@ import { expect } from 'chai';
 import sinon from 'sinon';
 import { Stripe } from 'stripe';
 import type { FakeStripe } from '../../../support/fake-stripe.js';
-import { startPaymentService, startWithStripe } from '../../../support/payment-service.js';
+import { startPaymentService, startWithStripe, stripeSettings } from '../../../support/payment-service.js';
 import { webhookSecret } from '../../../support/stripe-webhooks.js';
 
 const good = '4242424242424242';
@@ -20,11 +20,13 @@ describe('Payments through Stripe', () => {
   afterEach(() => sinon.restore());
   after(() => service.close());
 
-  const sendEvent = (type: string, object: unknown, secret = webhookSecret) => {
-    const payload = JSON.stringify({ id: 'evt_1', object: 'event', type, data: { object } });
+  const sendSigned = (event: object, secret = webhookSecret) => {
+    const payload = JSON.stringify(event);
     const signature = Stripe.webhooks.generateTestHeaderString({ payload, secret });
     return service.call('POST', '/stripe/webhook', payload, { authorization: '', 'stripe-signature': signature });
   };
+  const sendEvent = (type: string, object: unknown, secret?: string) =>
+    sendSigned({ id: 'evt_1', object: 'event', type, data: { object } }, secret);
   const intentOf = (orderId: string) =>
     [...stripe.objects.intents.values()].find(({ metadata }) => metadata['orderId'] === orderId);
   /** Places an order whose charge succeeds, but the answer is lost. */
@@ -65,6 +67,29 @@ describe('Payments through Stripe', () => {
     sinon.stub(SystemClock.prototype, 'now').callsFake(() => new Date(Date.now() + 60_000));
     await service.call('POST', '/stripe/webhook', '{}');
     expect(warnings()).to.have.length(2);
+  });
+
+  it('asks for snapshot events if a thin event has a valid signature, and warns once per minute', async () => {
+    const thin = { id: 'evt_1', object: 'v2.core.event', type: 'v1.checkout.session.completed', related_object: { id: 'cs_1' } };
+    const warnings = () => service.output().filter((line) => line.includes('"level":40') && line.includes('snapshot events'));
+    expect((await sendSigned(thin, 'whsec_another')).body.code).to.equal('invalid_signature');
+    expect(warnings()).to.have.length(0);
+    const now = sinon.stub(SystemClock.prototype, 'now').returns(new Date());
+    for (const { status, body } of [await sendSigned(thin), await sendSigned(thin)]) {
+      expect([status, body.code]).to.deep.equal([400, 'thin_event']);
+      expect(body.detail).to.include('snapshot events');
+    }
+    expect(warnings()).to.have.length(1);
+    now.returns(new Date(Date.now() + 60_000));
+    await sendSigned(thin);
+    expect(warnings()).to.have.length(2);
+  });
+
+  it('starts with a publishable key, but warns without quoting it', async () => {
+    const other = await startPaymentService({ ...stripeSettings(stripe), STRIPE_SECRET_KEY: 'pk_live_example' });
+    await other.close();
+    expect(other.output().join()).to.include('publishable key').and.not.include('pk_live_example');
+    expect(service.output().join()).to.not.include('publishable key');
   });
 
   it("advises a payer to retry, in the same words for an unknown order and for another user's", async () => {

@@ -1,9 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import { expect } from 'chai';
+import sinon from 'sinon';
 import { stripeClient } from '../../../../src/adapters/gateways/stripe/gateway.js';
 import { StripePages } from '../../../../src/adapters/gateways/stripe/pages.js';
 import { readReport } from '../../../../src/adapters/gateways/stripe/refunds.js';
 import { FakeStripe, secretKey } from '../../../support/fake-stripe.js';
+import { invalid } from '../../../support/stripe-objects.js';
+import { invalidParameter } from '../../../support/stripe-requests.js';
 
 const newCheckout = (currency = 'EUR') => ({
   checkoutId: randomUUID(),
@@ -19,6 +22,7 @@ describe('StripePages', () => {
   let stripe: FakeStripe;
 
   before(async () => (stripe = await FakeStripe.listen()));
+  afterEach(() => sinon.restore());
   after(() => stripe.close());
 
   const client = () => stripeClient({ secretKey, url: stripe.url });
@@ -64,6 +68,55 @@ describe('StripePages', () => {
     for (let count = 0; count < 100; count += 1) stripe.sessions.create(other, stripe.url);
     expect(await pages(['card', 'paypal']).open(checkout)).to.deep.equal(page);
     expect(stripe.sessions.of(checkout.orderId)).to.have.length(1);
+  });
+
+  it('opens a page in an account that uses Managed Payments by default', async () => {
+    sinon.stub(stripe.sessions, 'isManagedByDefault').value(true);
+    expect(await pages().open(newCheckout())).to.include({ status: 'open' });
+  });
+
+  for (const email of [undefined, 'ann@example.org', 'ann@example.invalid'])
+    it(`finds the page that release 0.9.0 opened without managed_payments, for the email address ${email}`, async () => {
+      const checkout = { ...newCheckout(), label: { orderNumber: 'CBF837C7', ...(email && { email }) } };
+      const older = client();
+      const create = older.checkout.sessions.create.bind(older.checkout.sessions);
+      sinon.stub(older.checkout.sessions, 'create').callsFake((parameters, options) => {
+        const { managed_payments: _added, ...released } = parameters ?? {};
+        return create(released, options);
+      });
+      const first = await new StripePages(older, ['card']).open(checkout);
+      expect(first).to.include({ status: 'open' });
+      expect(await pages(['card']).open(checkout)).to.deep.equal(first);
+      expect(stripe.sessions.of(checkout.orderId)).to.have.length(1);
+    });
+
+  const refusalOf = async (checkout = newCheckout()) => {
+    const reported: string[] = [];
+    const watch = { recordRefusedPage: (reason: string) => void reported.push(reason) };
+    const page = await new StripePages(client(), ['card'], watch).open(checkout);
+    return { code: page.status === 'refused' ? page.code : expect.fail(page.status), reported };
+  };
+
+  for (const [answer, reason] of [
+    [invalidParameter(), 'request req_1, code none, parameter none'],
+    [invalid('testmode_charges_only'), 'request req_1, code testmode_charges_only, parameter none'],
+    [invalidParameter('mode', 'parameter_unknown'), 'request req_1, code parameter_unknown, parameter mode'],
+    [invalidParameter('expires_at'), 'request req_1, code none, parameter expires_at'], // the server's clock is wrong
+  ] as const)
+    it(`reports a refusal that the shop has caused, as ${reason}`, async () => {
+      sinon.stub(stripe.sessions, 'create').returns(answer);
+      expect(await refusalOf()).to.deep.equal({ code: 'shop_problem', reported: [reason] });
+    });
+
+  it('does not report a refusal that belongs to one order', async () => {
+    const repeatedLate = { ...newCheckout(), expiresAt: new Date(Date.now() + 600_000).toISOString() };
+    expect(await refusalOf({ ...newCheckout(), amount: '0.30' })).to.deep.equal({ code: 'amount_too_small', reported: [] });
+    expect((await refusalOf(newCheckout('KPW'))).reported).to.deep.equal([]);
+    expect((await refusalOf(repeatedLate)).reported).to.deep.equal([]);
+    stripe.failNext(/sessions$/, 'before', 'decline');
+    expect(await refusalOf()).to.deep.equal({ code: 'processing_error', reported: [] });
+    sinon.stub(stripe.sessions, 'create').returns(invalid('amount_too_large'));
+    expect(await refusalOf()).to.deep.equal({ code: 'amount_too_large', reported: [] });
   });
 
   it('is refused only if no method takes the currency', async () => {
