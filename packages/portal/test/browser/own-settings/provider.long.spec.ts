@@ -20,26 +20,26 @@ describe('Signing in to the portal at an OpenID provider', () => {
   const begin = (page: Page) => page.getByRole('link', { name: 'Continue to sign in' }).click();
 
   /** Signs in at the provider and agrees. */
-  const consent = async (page: Page, issuer = provider.issuer): Promise<void> => {
-    await page.waitForURL(`${issuer}/interaction/**`);
+  const consent = async (page: Page): Promise<void> => {
+    await page.waitForURL(`${provider.issuer}/interaction/**`);
     await page.getByPlaceholder('Enter any login').fill('ann');
     await page.getByPlaceholder('and password').fill('any');
     await page.getByRole('button', { name: 'Sign-in' }).click();
     await page.getByRole('button', { name: 'Continue' }).click();
   };
 
-  const signIn = async (page: Page, path = '/', issuer = provider.issuer): Promise<void> => {
+  const signIn = async (page: Page, path = '/'): Promise<void> => {
     await page.goto(path);
     await begin(page);
-    await consent(page, issuer);
+    await consent(page);
     await page.getByRole('button', { name: 'Account of Name of ann' }).waitFor();
   };
 
   /** Signs out, and waits until the provider asks for a login again. Returns the address of the provider's page for signing out. */
-  const signOut = async (page: Page, issuer = provider.issuer): Promise<string> => {
+  const signOut = async (page: Page): Promise<string> => {
     await goTo(page, '/profile', 'Profile');
     await page.getByRole('main').getByRole('button', { name: 'Sign out' }).click();
-    await page.waitForURL(`${issuer}/session/end**`);
+    await page.waitForURL(`${provider.issuer}/session/end**`);
     const address = page.url();
     await page.getByRole('button', { name: 'Yes, sign me out' }).click();
     await page.getByRole('heading', { name: 'Sign in' }).waitFor();
@@ -78,13 +78,6 @@ describe('Signing in to the portal at an OpenID provider', () => {
     expect(await signOut(page)).toContain('id_token_hint=');
   });
 
-  it('also ends at the provider without the ID token, if the API has no audience of its own', async () => {
-    const { issuer, env } = await startIdentityProvider({ hasOwnAudience: false });
-    const { page } = await visit((await openShop(env)).url);
-    await signIn(page, '/', issuer);
-    expect(await signOut(page, issuer)).not.toContain('id_token_hint');
-  });
-
   it('explains a failure, and can be tried again', async () => {
     const { page } = seen;
     await page.goto('/vouchers');
@@ -97,5 +90,17 @@ describe('Signing in to the portal at an OpenID provider', () => {
     await consent(page);
     await page.getByRole('button', { name: 'Account of Name of ann' }).waitFor();
     await expect(page).toHaveURL('/vouchers');
+  });
+
+  describe('if the API has no audience of its own', () => {
+    before(async () => {
+      provider = await startIdentityProvider({ hasOwnAudience: false });
+      shop = await openShop(provider.env);
+    });
+
+    it('also ends at the provider with a sign-out, without the ID token', async () => {
+      await signIn(seen.page);
+      expect(await signOut(seen.page)).not.toContain('id_token_hint');
+    });
   });
 });
