@@ -3,6 +3,7 @@ import { defaults, policyOf } from './consumers/options.js';
 import type { ConsumerDefinition } from './consumers/sources.js';
 import { TimerRunner } from './consumers/timer-runner.js';
 import { adviseCommand } from './core/advice.js';
+import { unlessAborted } from './core/background.js';
 import { type DatabaseClient, type Queryable, withDeadlines } from './core/database-client.js';
 import { type EventBus, RefusedEvent } from './core/ports.js';
 import type { DeclaredSchedule } from './features/cron/schedules.js';
@@ -175,11 +176,15 @@ export const listenOf = <Tx>({ listen, database }: EventingOptions<Tx, EventSche
 };
 
 /** Migrates or restores the schema if that is allowed. Rejects when it is behind or damaged. */
-export const prepareSchema = async <Tx>(client: DatabaseClient<Tx>, mayMigrate: boolean): Promise<void> => {
-  const database = withDeadlines(client);
+export const prepareSchema = async <Tx>(
+  { options, reports }: Pick<Setup<Tx>, 'options' | 'reports'>,
+  signal: AbortSignal = new AbortController().signal,
+): Promise<void> => {
+  const database = withDeadlines({ query: (statement) => unlessAborted(signal, () => options.database.query(statement)) });
+  const onWait = (): void => reports.onError(new Error('Waiting for another process, which is migrating the schema eventing'));
   const run: Execute = (statement) => database.query(statement);
   const version = await readSchemaVersion(run);
-  if (mayMigrate && (await needsMigration(run, version))) await migrateDatabase(client);
+  if (options.migrate !== false && (await needsMigration(run, version))) await migrateDatabase(options.database, signal, onWait);
   else if (version >= schemaVersions.length) await checkSchema(run, version);
   else
     throw new Error(

@@ -1,4 +1,3 @@
-import { prepareSchema } from './assembly.js';
 import { HandlerList, type HandlerService } from './consumers/handler-list.js';
 import type {
   DataToPublish,
@@ -389,20 +388,24 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
    * await database.transaction((tx) => eventing.publish(tx, { type: 'import.finished', subject: 'prices', data: {} }));
    */
   async prepare(): Promise<void> {
-    await prepareSchema(this.database, this.options.migrate !== false);
+    await this.lifecycle.prepare();
   }
 
   /**
    * Migrates the schema, and then starts to publish events, handle events and fire timers. Resolves once the service's queues are bound, so that
    * it misses no later event. If the broker is unavailable, it resolves after 10 seconds and keeps trying to connect in the background.
    *
+   * @remarks
+   * Without a database, it rejects and leaves nothing running, so you can call it again. A migration has no time limit, and a long
+   * wait for another process's migration is reported to `onError`. If you call `stop` meanwhile, `start` resolves with `ready: false`,
+   * and the migration is done or undone as a whole.
+   *
    * @example
    * const { problems } = await eventing.start();
    * for (const { message } of problems) console.warn(message);
    */
   async start(): Promise<EventingStatus> {
-    await this.lifecycle.start();
-    return this.status();
+    return this.lifecycle.start();
   }
 
   /**

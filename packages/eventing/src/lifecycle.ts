@@ -1,9 +1,9 @@
 import { AsyncResource } from 'node:async_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { inspect } from 'node:util';
-import { assemble, type BusOptions, listenOf, type Setup } from './assembly.js';
+import { assemble, type BusOptions, listenOf, prepareSchema, type Setup } from './assembly.js';
 import { defaults, policyOf } from './consumers/options.js';
-import { withDeadline } from './core/background.js';
+import { unlessAborted, withDeadline } from './core/background.js';
 import { shortNameOf } from './core/consumer-names.js';
 import { closable, type Queryable, withDeadlines } from './core/database-client.js';
 import type { CloudEvent } from './core/event.js';
@@ -34,16 +34,26 @@ const missingConsumersTimeoutMs = 3_000;
 /** How long `shutDown` waits after it has aborted the handlers, ended its statements, and destroyed the connections to the broker. */
 const graceMs = { afterAbort: 3_000, afterStatements: 2_000, afterBroker: 10_000 };
 
+/** The database is not read for this status, because it may be what has blocked the start. */
+const interruptedStatus = (): EventingStatus => {
+  const problems = [{ code: 'start_interrupted', message: 'stop() was called before start() had finished' }];
+  return { ready: false, attached: false, pending: 0, lagSeconds: 0, paused: [], problems };
+};
+
 /** The asynchronous context in which the library was loaded. It belongs to no request. */
 const outsideRequests = new AsyncResource('eventing');
 
 /** Starts and stops a service of `createEventing`. Each start assembles a new runtime. */
 export class Lifecycle<Tx> {
-  running: Promise<Running> | undefined;
+  /** If `stop` interrupts the start, this resolves with what the start has opened so far. */
+  running: Promise<Running | undefined> | undefined;
   /** Counts the calls of `stop`, so that a `start` that is waiting for one `stop` notices another and gives up. */
   stops = 0;
   private readonly listeners: ((written: Written) => void)[] = [];
-  private isStopping = false;
+  /** Each start has its own, which `stop` aborts. */
+  private stopping = new AbortController();
+  /** Set while a start has finished and `stop` has not been called. */
+  private started: Running | undefined;
   private local: LocalBus | undefined;
   private runtime: ServiceRuntime | undefined;
   private stopped: Promise<void> | undefined;
@@ -51,7 +61,7 @@ export class Lifecycle<Tx> {
   private statements: Queryable;
 
   constructor(
-    private readonly eventing: { prepare(): Promise<void> },
+    private readonly eventing: object,
     private readonly setup: Pick<Setup<Tx>, 'options' | 'namespace' | 'consumers' | 'reports'>,
     private readonly clock: Clock,
   ) {
@@ -59,10 +69,14 @@ export class Lifecycle<Tx> {
     if (!setup.options.broker) this.local = this.joinProcess();
   }
 
-  async start(): Promise<void> {
+  prepare(): Promise<void> {
+    return prepareSchema(this.setup);
+  }
+
+  async start(): Promise<EventingStatus> {
     const { stops } = this;
     if (this.stopped) await this.stopped;
-    if (this.stops !== stops) return;
+    if (this.stops !== stops) return interruptedStatus();
     // Handlers inherit the async context of `run`. If a request starts the service, they must not inherit that request's tenant.
     this.running ??= this.setup.options.extensions ? outsideRequests.runInAsyncScope(() => this.run()) : this.run();
     try {
@@ -71,16 +85,20 @@ export class Lifecycle<Tx> {
       this.running = undefined;
       throw error;
     }
+    return this.stops === stops ? this.status() : interruptedStatus();
   }
 
   async stop(timeoutMs: number): Promise<void> {
-    this.isStopping = true;
+    this.stopping.abort();
+    this.started = undefined;
     this.stops += 1;
     const stop = async (): Promise<void> => {
       const running = await this.running?.catch(() => undefined);
       this.running = undefined;
       this.clock.leave();
       if (running) await shutDown(running, timeoutMs, this.setup.reports.onError);
+      // An interrupted start may have joined the clock meanwhile.
+      this.clock.leave();
     };
     this.stopped ??= stop().finally(() => {
       this.stopped = undefined;
@@ -90,7 +108,7 @@ export class Lifecycle<Tx> {
 
   async status(): Promise<EventingStatus> {
     const { options, namespace } = this.setup;
-    const { runtime, bus } = (await this.running?.catch(() => undefined)) ?? {};
+    const runtime = this.started?.runtime;
     const log = this.logOn(withDeadlines(options.database));
     const missing = (): Promise<readonly Problem[]> =>
       withDeadline(new MissingConsumers(log, namespace).problems(), missingConsumersTimeoutMs, () => []).catch(() => []);
@@ -102,7 +120,7 @@ export class Lifecycle<Tx> {
     const all = [...own, ...problems];
     const isConnected =
       relay !== undefined && !all.some(({ code }) => code === 'database_unavailable' || code === 'broker_disconnected');
-    const ready = bus !== undefined && !this.isStopping && isConnected;
+    const ready = runtime !== undefined && runtime === this.started?.runtime && isConnected;
     return { ready, attached: runtime?.attached ?? false, pending, lagSeconds, paused: paused.map(shortNameOf), problems: all };
   }
 
@@ -118,9 +136,10 @@ export class Lifecycle<Tx> {
     for (const listener of this.listeners) listener(written);
   }
 
-  private async run(): Promise<Running> {
+  private async run(): Promise<Running | undefined> {
     const { options, consumers, reports } = this.setup;
-    this.isStopping = false;
+    this.stopping = new AbortController();
+    const { signal } = this.stopping;
     this.listeners.length = 0;
     const hasEmptyBroker = 'broker' in options && !options.broker;
     if (hasEmptyBroker && process.env['NODE_ENV'] === 'production')
@@ -131,12 +150,35 @@ export class Lifecycle<Tx> {
     host?.onClock?.(this.clock);
     host?.onConsumers(consumers.map(({ handlers }) => handlers));
     const listen = listenOf(options);
-    await this.eventing.prepare();
-    // The first consumer is the default one, which cannot be ordered.
-    for (const { name, handlers } of consumers.slice(1))
-      if (!handlers.options.ordered && handlers.patterns.length > 0)
-        await checkNoneHeld(withDeadlines(options.database), name, Boolean(options.broker));
-    const statements = closable(options.database);
+    let running: Running | undefined;
+    try {
+      await prepareSchema(this.setup, signal);
+      // The first consumer is the default one, which cannot be ordered.
+      for (const { name, handlers } of consumers.slice(1))
+        if (!handlers.options.ordered && handlers.patterns.length > 0)
+          await unlessAborted(signal, () => checkNoneHeld(withDeadlines(options.database), name, Boolean(options.broker)));
+      signal.throwIfAborted();
+      running = this.open(listen, signal);
+      const { runtime } = running;
+      await unlessAborted(signal, () => this.clock.join(runtime));
+      await unlessAborted(signal, () => runtime.attach());
+      await waitUntilAttached(running, signal);
+      await unlessAborted(signal, () => runtime.register());
+      signal.throwIfAborted();
+      if (host) host.deferStart(() => runtime.start());
+      else runtime.start();
+      this.started = running;
+      return running;
+    } catch (error) {
+      if (signal.aborted) return running;
+      this.clock.leave();
+      if (running) await shutDown(running, defaults.stopMs, reports.onError);
+      throw error;
+    }
+  }
+
+  private open(listen: Setup<Tx>['listen'], stopping: AbortSignal): Running {
+    const statements = closable(this.setup.options.database);
     this.statements = statements;
     const { bus, runtime } = assemble({
       ...this.setup,
@@ -144,37 +186,13 @@ export class Lifecycle<Tx> {
       listen,
       busOptions: this.busOptions(),
       joinProcess: () => this.local ?? this.joinProcess(),
-      isStopping: () => this.isStopping,
+      isStopping: () => stopping.aborted,
       offsetMs: () => this.clock.offsetMs,
-      host,
+      host: hosts.get(this.eventing),
     });
     this.runtime = runtime;
     this.local = undefined;
-    const running = { bus, runtime, statements };
-    try {
-      await this.clock.join(runtime);
-      await runtime.attach();
-      await this.waitUntilAttached(running);
-      await runtime.register();
-    } catch (error) {
-      this.clock.leave();
-      await shutDown(running, defaults.stopMs, reports.onError);
-      throw error;
-    }
-    if (host) host.deferStart(() => runtime.start());
-    else runtime.start();
-    return running;
-  }
-
-  /** Waits until the bus routes events to the queues. If the broker is down, the service starts after the timeout, and attaches later. */
-  private async waitUntilAttached({ runtime, bus }: Running): Promise<void> {
-    const deadline = performance.now() + attachTimeoutMs;
-    for (;;) {
-      if (runtime.refusal) throw runtime.refusal;
-      const isAttached = runtime.attached && bus.connected;
-      if (isAttached || this.isStopping || performance.now() > deadline) return;
-      await sleep(attachPollMs);
-    }
+    return { bus, runtime, statements };
   }
 
   /** From now on, other services of this process wait for this one to start before they publish events that it handles. */
@@ -202,6 +220,17 @@ export class Lifecycle<Tx> {
     return { service: this.setup.options.service, database, onCommit: (listener) => void this.listeners.push(listener) };
   }
 }
+
+/** Waits until the bus routes events to the queues. If the broker is down, the service starts after the timeout, and attaches later. */
+const waitUntilAttached = async ({ runtime, bus }: Running, signal: AbortSignal): Promise<void> => {
+  const deadline = performance.now() + attachTimeoutMs;
+  for (;;) {
+    if (runtime.refusal) throw runtime.refusal;
+    const isAttached = runtime.attached && bus.connected;
+    if (isAttached || performance.now() > deadline) return;
+    await sleep(attachPollMs, undefined, { signal });
+  }
+};
 
 /** Stops a service in stages. Each deadline gives up on one thing: first on handlers, then on an unresponsive database, then on the broker. */
 const shutDown = async (running: Running, timeoutMs: number, onError: (error: unknown) => void): Promise<void> => {

@@ -24,6 +24,7 @@ export { archiveName, readRecord, recordsDirectory, releasesWith, repository, un
 export { type PrivatePostgres, type Servers, startPostgres, startServers, temporaryDirectory } from './servers.js';
 export { ShellCommand } from './shell-command.js';
 export { skipBecause } from './skips.js';
+export { failEachStatement, type StatementFault, type StatementProxy } from './statement-proxy.js';
 export { ServiceProcess, System } from './system.js';
 export { eventually, until } from './wait.js';
 export { startTestPostgres, stopTestPostgres } from './worker-postgres.js';

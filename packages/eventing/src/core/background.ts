@@ -32,6 +32,17 @@ export const withDeadline = async <Result, Late>(
   }
 };
 
+/** Settles like `work`, or rejects as soon as `signal` is aborted. Work that has begun is not cancelled. */
+export const unlessAborted = <Result>(signal: AbortSignal, work: () => Promise<Result>): Promise<Result> =>
+  new Promise((resolve, reject) => {
+    signal.throwIfAborted();
+    const abort = (): void => reject(signal.reason as Error);
+    signal.addEventListener('abort', abort);
+    void work()
+      .then(resolve, reject)
+      .finally(() => signal.removeEventListener('abort', abort));
+  });
+
 /** Repeats `run` after a pause, also when it rejects, until aborted. Never rejects. */
 export const keepRunning = async (
   run: () => Promise<void>,

@@ -1,17 +1,66 @@
-import { type DatabaseClient, readCommitted } from '../core/database-client.js';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { unlessAborted, withDeadline } from '../core/background.js';
+import { type DatabaseClient, readCommitted, withDeadlines } from '../core/database-client.js';
+import { type Backend, cancelBackend, terminateBackend } from './backends.js';
 import { canRestore, findMissing, statementsToRestore } from './schema-damage.js';
 import { explainFailedMigration } from './schema-errors.js';
 import { createSchema, type Execute, readSchemaVersion, schemaVersions, statementsAfter } from './schema.js';
 
 // Any constant: all processes must use the same.
 const migrationLock = 1_868_000_004;
+const retryMs = 100;
+/** Instances that start together wait briefly for each other, which is no reason to call `onWait`. */
+const quietMs = 5_000;
+/** How long an interrupted migration waits for each step that ends its transaction. */
+const endStepMs = 1_000;
 
-/** Brings the schema to the newest version in a transaction of the service's client. */
-export const migrateDatabase = <Tx>(database: DatabaseClient<Tx>): Promise<void> =>
-  database.transaction(async (tx) => {
-    await database.queryIn(tx, readCommitted);
-    await migrateSchema((statement) => database.queryIn(tx, statement));
+/**
+ * Brings the schema to the newest version in a transaction of the service's client. It polls for the lock instead of waiting in a
+ * statement, because some clients cannot close a busy connection, and Prisma ends a transaction after five seconds. `onWait` is
+ * called once if that wait is long. `signal` ends the wait or the migration, which is then done or undone as a whole.
+ */
+export const migrateDatabase = async <Tx>(
+  client: DatabaseClient<Tx>,
+  signal?: AbortSignal,
+  onWait?: () => void,
+): Promise<void> => {
+  for (let attempt = 0; !(await migrateUnlessLocked(client, signal)); attempt += 1) {
+    if (attempt === quietMs / retryMs) onWait?.();
+    await sleep(retryMs, undefined, { signal });
+  }
+};
+
+/** Resolves with false if another process has the lock. */
+const migrateUnlessLocked = async <Tx>(client: DatabaseClient<Tx>, signal = new AbortController().signal): Promise<boolean> => {
+  let open: { readonly tx: Tx } | undefined;
+  let backend: Backend | undefined;
+  const transaction = client.transaction(async (tx) => {
+    open = { tx };
+    const run: Execute = (statement) => unlessAborted(signal, () => client.queryIn(tx, statement));
+    await run(readCommitted);
+    [backend] = await run<Backend>({
+      text: `select pg_current_xact_id()::text as xid, pg_backend_pid()::text as pid, null::text as tag
+             where pg_try_advisory_xact_lock(${migrationLock})`,
+    });
+    if (backend) await migrateSchema(run);
+    return backend !== undefined;
   });
+  const ended = Promise.allSettled([transaction]).then(() => (open = undefined));
+  try {
+    return await unlessAborted(signal, () => transaction);
+  } finally {
+    if (signal.aborted && open) await Promise.allSettled([client.abandon?.(open.tx, ended)]);
+    if (signal.aborted && backend) await endOnServer(client, backend, ended);
+  }
+};
+
+/** PostgreSQL keeps a migration's locks until it notices that the client has gone, and some clients wait for the running statement. */
+const endOnServer = async <Tx>(client: DatabaseClient<Tx>, backend: Backend, ended: Promise<void>): Promise<void> => {
+  const database = withDeadlines(client, endStepMs);
+  await Promise.allSettled([database.query(cancelBackend(backend))]);
+  await withDeadline(ended, endStepMs, () => undefined);
+  await Promise.allSettled([database.query(terminateBackend(backend))]);
+};
 
 /**
  * Brings the schema to the newest version in the transaction of `run`, and restores the functions and triggers that it has lost. Processes that

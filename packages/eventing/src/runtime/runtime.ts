@@ -139,11 +139,12 @@ export class Runtime {
     if (!isYielding) await storeSettings(database, service, settingsOf(this.options));
   }
 
-  /** Subscribes the consumers to the bus. */
+  /** Subscribes the consumers to the bus. All statements come first, so if one fails, nothing has subscribed, and you can call this again. */
   async attach(): Promise<void> {
     exportMetrics();
     this.removeGauges ??= addGauges(() => this.monitor.readGauges());
     if (this.presence) await Promise.all([this.presence.begin(), this.wakeups?.start()]);
+    await Promise.all(this.consumers.map(({ engine }) => engine.backpressure.pause.start()));
     await Promise.all(this.consumers.map((consumer) => consumer.attach()));
   }
 

@@ -12,6 +12,7 @@ import { Arrivals } from '../../src/testing/in-memory.js';
 import { TcpProxy } from '../../src/testing/tcp-proxy.js';
 import { testServerUrl } from '../../src/testing/test-database.js';
 import { endBackends } from '../support/test-log.js';
+import { stopsBlockedStarts } from './blocked-starts.js';
 import { lendsTransactions } from './loans.js';
 import type { Service } from './service.js';
 
@@ -292,6 +293,7 @@ export const behavesAsDatabaseClient = <Tx>(
     });
 
     lendsTransactions(() => ({ service, server, notes }));
+    stopsBlockedStarts(connect);
 
     if (!withConsumers) return;
     const open = (onError: (error: unknown) => void) =>

@@ -99,7 +99,8 @@ export class LocalBus extends InProcessEventBus {
     if (!service) return void shops.delete(this.queues);
     for (const name of this.subscribed) this.forget(name);
     // If its queues remain, another instance of the service handles its events, so publishers need not wait.
-    if ([...this.subscribed].every((name) => this.queues.has(name))) stopAwaiting((other) => other === service);
+    const hasOtherInstance = this.subscribed.size > 0 && [...this.subscribed].every((name) => this.queues.has(name));
+    if (hasOtherInstance) stopAwaiting((other) => other === service);
   }
 
   /** Through the bus of a shop, operators also reach the other services of its namespace. */
