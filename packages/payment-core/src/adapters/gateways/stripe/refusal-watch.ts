@@ -35,9 +35,7 @@ export class StripeRefusalWatch {
   }
 
   recordRefusedPage(reason: string): void {
-    this.warnings.warn(
-      `Stripe refused to open a payment page (${reason}). Look up the request in the logs of Stripe's dashboard.`,
-    );
+    this.warnings.warn(`Stripe refused to open a payment page (${reason}). Look up the request in Stripe's dashboard.`);
     this.enqueue('write checkout', 400);
   }
 

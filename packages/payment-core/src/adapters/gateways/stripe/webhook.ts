@@ -18,16 +18,12 @@ export abstract class StripeWebhookSettings {
 
 // Anybody can send a wrong signature, so the warnings must not fill the log.
 const warnEveryMs = 60_000;
+const refusedSignature =
+  "refused a Stripe webhook because of its signature. If Stripe's dashboard shows failed deliveries, check STRIPE_WEBHOOK_SECRET and this server's clock";
+const refusedThinEvent = 'Stripe sent a thin event. In its dashboard, replace the webhook with one that sends snapshot events.';
 const refusals = {
-  invalid_signature: {
-    detail: 'The signature does not match the body, or is too old.',
-    warning:
-      "refused a Stripe webhook because of its signature. If Stripe's dashboard shows failed deliveries, check STRIPE_WEBHOOK_SECRET and this server's clock",
-  },
-  thin_event: {
-    detail: 'This is a thin event. Create a webhook that sends snapshot events instead.',
-    warning: "refused a thin event from Stripe. In Stripe's dashboard, replace the webhook with one that sends snapshot events",
-  },
+  invalid_signature: { detail: 'The signature does not match the body, or is too old.', warning: refusedSignature },
+  thin_event: { detail: refusedThinEvent, warning: refusedThinEvent },
 };
 
 /**
