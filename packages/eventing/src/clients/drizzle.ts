@@ -94,6 +94,7 @@ const onPool = <Tx extends Database<Tx>>(db: Database<Tx>, pool: Pool): Connecti
     try {
       return await use(copy(sessionOf(db), { client }) as Session & Database<Tx>, session);
     } finally {
+      session.leave();
       client.release(!session.isUsable);
     }
   };

@@ -53,31 +53,39 @@ const withSession = async <Result>(knex: Knex, use: (session: PgSession) => Prom
   try {
     return await use(session);
   } finally {
+    session.leave();
     // The pool of Knex replaces a connection that has this property.
     if (!session.isUsable) Object.assign(connection, { __knex__disposed: session.lost ?? 'closed after a failure' });
     await client.releaseConnection(connection);
   }
 };
 
-const transact = <Result>(knex: Knex, session: PgSession, work: (tx: Knex.Transaction) => Promise<Result>): Promise<Result> => {
+const transact = async <Result>(
+  knex: Knex,
+  session: PgSession,
+  work: (tx: Knex.Transaction) => Promise<Result>,
+): Promise<Result> => {
   const transaction: Transaction = { session };
+  let begunTx: Knex.Transaction | undefined;
   const inTransaction = async (tx: Knex.Transaction): Promise<Result> => {
+    begunTx = tx;
     transactions.set(tx, transaction);
-    try {
-      const result = await work(tx);
-      if (transaction.rejection) throw transaction.rejection;
-      await session.checkCommittable((statement) => run(tx, statement, session));
-      return result;
-    } finally {
-      transactions.delete(tx);
-    }
+    const result = await work(tx);
+    if (transaction.rejection) throw transaction.rejection;
+    await session.checkCommittable((statement) => run(tx, statement, session));
+    return result;
   };
   // Knex calls back also when BEGIN has failed. Without the second option, it resolves after `tx.rollback()`.
   const options = { connection: session.client, doNotRejectOnRollback: false };
-  return session.transact(
-    (begun) => knex.transaction((tx) => (tx.isCompleted() ? Promise.reject(ended()) : begun(tx)), options),
-    inTransaction,
-  );
+  try {
+    return await session.transact(
+      (begun) => knex.transaction((tx) => (tx.isCompleted() ? Promise.reject(ended()) : begun(tx)), options),
+      inTransaction,
+    );
+  } finally {
+    // Not earlier, because `abandon` must still find the connection while its COMMIT waits for an answer.
+    if (begunTx) transactions.delete(begunTx);
+  }
 };
 
 /** Lends `tx` to a handler, which can neither end the transaction itself nor use it after the loan is closed. */

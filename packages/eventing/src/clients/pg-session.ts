@@ -164,12 +164,18 @@ export class PgSession {
   async recover(error: unknown): Promise<void> {
     // The answer to BEGIN is the only one that can still be expected here.
     const hasBeginFailed = this.isWaiting;
-    if ((hasBeginFailed && !this.isAnswered) || isReadOnly(error)) this.close();
+    if (hasBeginFailed && !this.isAnswered) this.close();
     // After a failed BEGIN, the ROLLBACK shows whether the connection or a hook of the client was the cause.
     if (hasBeginFailed || this.status !== 'I' || !this.isAnswered) await this.rollBack();
+    if (isReadOnly(error)) this.close();
     if (this.isUsable) noteConnectionState(error, 'working');
     else if (this.lost) noteConnectionState(error, 'failed');
     if (hasBeginFailed) this.close();
+  }
+
+  /** Call this before the connection returns to its pool. If a transaction is still open, it closes the connection, because the next user would commit it. */
+  leave(): void {
+    if (this.isUsable && (this.status === 'T' || this.status === 'E')) this.close();
   }
 
   /** Closes the connection if it cannot roll back. Never rejects. */

@@ -19,6 +19,7 @@ export const fromPg = (pool: Pool): DatabaseClient<PoolClient> => {
       try {
         return await session.run(statement.timeoutMs, () => sendAlone(client, statement));
       } finally {
+        session.leave();
         client.release(!session.isUsable);
       }
     },
@@ -59,6 +60,7 @@ const transact = async <Result>(
   const client = plan.opened?.tx ?? (await pool.connect().catch(throwUnconnected));
   const session = PgSession.take(client, plan.opened !== undefined);
   const release = (): void => {
+    session.leave();
     client.release(!session.isUsable);
     if (!session.isUsable) plan.next?.onLost();
   };

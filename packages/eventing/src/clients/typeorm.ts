@@ -23,9 +23,12 @@ export const fromTypeOrm = (dataSource: DataSource): DatabaseClient<EntityManage
     listenForErrors((dataSource.driver as { readonly master?: Pool }).master);
     const runner = dataSource.createQueryRunner() as Runner;
     const release = runner.release.bind(runner);
+    let session: PgSession | undefined;
     try {
-      return await use(runner, PgSession.take((await runner.connect().catch(throwUnconnected)) as object));
+      session = PgSession.take((await runner.connect().catch(throwUnconnected)) as object);
+      return await use(runner, session);
     } finally {
+      session?.leave();
       await release();
     }
   };
