@@ -3,7 +3,8 @@ import { decodeEnvelope, UnreadableMessage } from '../core/codec.js';
 import type { CloudEvent } from '../core/event.js';
 import { addExtensions } from '../core/extensions.js';
 import type { Message } from '../core/ports.js';
-import { isDate, isError, isPromise } from '../core/realms.js';
+import { isDate, isPromise } from '../core/realms.js';
+import { toMessage } from '../core/thrown.js';
 import type { DecodedEvent, ReceivedMessage } from '../engine/consumer-types.js';
 import { senderHeaders } from '../transports/rabbitmq/messages.js';
 
@@ -46,6 +47,6 @@ export const decodeWith = (
       data,
     };
   } catch (error) {
-    throw new UnreadableMessage('invalid', `decode: ${isError(error) ? error.message : String(error)}`, { cause: error });
+    throw new UnreadableMessage('invalid', `decode: ${toMessage(error)}`, { cause: error });
   }
 };

@@ -1,6 +1,6 @@
 import { readAttributes } from './attributes.js';
 import { type Catalog, type CloudEvent, dataSchemaOf, type EventDefinition, ownerOf, upcast, versionOf } from './event.js';
-import { isError } from './realms.js';
+import { toMessage } from './thrown.js';
 import { isNestedTooDeep, maxNesting, type Schema, validateNow } from './validation.js';
 
 // Twice the limit of HTTP bodies, so that every accepted body fits with its envelope.
@@ -92,9 +92,7 @@ const check = (what: string, schema: Schema, value: unknown): unknown => {
   try {
     return validateNow(schema, value);
   } catch (error) {
-    throw new UnreadableMessage('invalid', `${what}: ${isError(error) ? error.message : String(error)}`, {
-      cause: error,
-    });
+    throw new UnreadableMessage('invalid', `${what}: ${toMessage(error)}`, { cause: error });
   }
 };
 

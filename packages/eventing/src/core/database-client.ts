@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pauseBefore, withDeadline } from './background.js';
 import { isError, isObject } from './realms.js';
+import { isReadable, toText } from './thrown.js';
 
 /**
  * The adapter through which the library uses your database client. `fromPg` and the other `from…` functions return one; implement
@@ -138,6 +139,9 @@ export const writeIn = async <Row extends object, Tx>(
  */
 export const readCommitted: Statement = { text: 'set transaction isolation level read committed' };
 
+/** For an operator's transaction. If its connection falls silent, PostgreSQL ends it, because a service may be waiting for its locks. */
+export const limitIdleTime: Statement = { text: `set local idle_in_transaction_session_timeout = '30s'` };
+
 /**
  * SQL: a statement that evaluates an expression for its effect, and returns no row. The expression must not be null. It stands in
  * the WHERE clause, because only a statement without rows can share its round trip with the next one.
@@ -231,7 +235,7 @@ export const throwOutage = (error: unknown): never => {
 
 /** An error and those that it wraps, outermost first. Each client wraps the error of its driver in its own way. */
 export const chainOf = (error: unknown, depth = 0): readonly Readonly<Record<string, unknown>>[] => {
-  if (typeof error !== 'object' || error === null || depth > 6) return [];
+  if (!isObject(error) || !isReadable(error) || depth > 6) return [];
   const fields = error as Readonly<Record<string, unknown>>;
   const inner = fields['driverError'] ?? fields['driverAdapterError'] ?? fields['cause'] ?? fields['meta'];
   return [fields, ...chainOf(inner, depth + 1)];
@@ -240,7 +244,7 @@ export const chainOf = (error: unknown, depth = 0): readonly Readonly<Record<str
 /** The message of the driver or the server. Some clients put only the SQL into their own, and Knex puts it in front. */
 export const messageOf = (error: unknown): string => {
   const messages = chainOf(error).flatMap(({ message, code }) => [message, code].find(isText) ?? []);
-  return messages.at(-1)?.replace(/^\s*(\/\*|with|select|insert|update|delete) .* - /s, '') ?? String(error);
+  return messages.at(-1)?.replace(/^\s*(\/\*|with|select|insert|update|delete) .* - /s, '') ?? toText(error);
 };
 
 /** The codes of an error and of those that it wraps. */
@@ -304,12 +308,11 @@ const connectionMessages =
   /Query read timeout|Connection terminated|connection timeout|^timeout expired$|timeout exceeded when trying to connect|Client has encountered a connection error|Query runner already released|Timeout acquiring a connection|Can't reach database server|Server has closed the connection|Raw query failed\. Code: `(08|53|57P|25006)/i;
 
 /** Whether an error comes from a connection that failed. Database clients wrap each other's errors. */
-export const isConnectionError = (error: unknown): boolean => {
+export const isConnectionError = (error: unknown): boolean => chainOf(error).some(isFromConnection);
+
+const isFromConnection = (error: unknown): boolean => {
   if (!isError(error)) return false;
-  if ([codeOf(error), sqlStateOf(error)].some((code) => connectionCodes.test(code)) || connectionMessages.test(error.message))
-    return true;
-  const inner = 'driverError' in error ? error.driverError : error.cause;
-  return inner !== error && isConnectionError(inner);
+  return [codeOf(error), sqlStateOf(error)].some((code) => connectionCodes.test(code)) || connectionMessages.test(error.message);
 };
 
 const connectionStates = new WeakMap<object, 'failed' | 'working'>();

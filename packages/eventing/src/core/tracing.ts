@@ -1,10 +1,10 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { inspect } from 'node:util';
 import type * as OpenTelemetry from '@opentelemetry/api';
 import { type CloudEvent, randomBytes, timerSource } from './event.js';
 // oxlint-disable-next-line import/default -- the rule does not know `export =`
 import loadOpenTelemetry from './opentelemetry.cjs';
 import { isError } from './realms.js';
+import { describeError } from './thrown.js';
 
 /** The API of OpenTelemetry, if the service has installed it. It does nothing until the service starts an SDK. */
 const api = loadOpenTelemetry() as typeof OpenTelemetry | undefined;
@@ -85,8 +85,8 @@ export const startSpan = (name: string, { kind, parent = '', attributes }: SpanO
     end: ({ attributes: more = {}, error } = {}) => {
       span.setAttributes(more);
       if (error !== undefined) {
-        span.setAttribute('error.type', isError(error) ? error.name : inspect(error));
-        span.setStatus({ code: SpanStatusCode.ERROR, message: isError(error) ? error.message : inspect(error) });
+        span.setAttribute('error.type', isError(error) ? error.name : describeError(error).error);
+        span.setStatus({ code: SpanStatusCode.ERROR, message: isError(error) ? error.message : describeError(error).error });
       }
       span.end();
     },

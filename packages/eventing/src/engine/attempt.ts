@@ -2,6 +2,7 @@ import { DatabaseUnavailable } from '../core/database-client.js';
 import { contextOf, type ErrorContext } from '../core/errors.js';
 import type { CloudEvent } from '../core/event.js';
 import type { Message } from '../core/ports.js';
+import { toReadable } from '../core/thrown.js';
 import { type RunningSpan, startHandlingSpan } from '../core/tracing.js';
 import { type Deadline, isLate } from './deadline.js';
 import type { Permit } from './rate-limiter.js';
@@ -135,7 +136,8 @@ export class Attempt {
       this.begunAt ??= now;
       this.runningHandlers += 1;
       this.startClock(now + (this.options.timeoutMs ?? Infinity), now);
-      const fail = (error: unknown): void => {
+      const fail = (thrown: unknown): void => {
+        const error = toReadable(thrown);
         this.endCall(event, error);
         // oxlint-disable-next-line typescript/prefer-promise-reject-errors -- a handler can throw anything
         reject(error);

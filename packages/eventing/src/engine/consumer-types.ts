@@ -264,8 +264,8 @@ export type DeadLetterHandler<Tx> = (event: WithExtensions<CloudEvent>, tx: Tx, 
 export interface ContextWithoutTransaction<Tx> extends HandlerContext {
   /**
    * Runs `work` in a transaction that also marks the event as handled, so that `work` takes effect exactly once. Call it at most
-   * once, as the handler's last step. If another instance has handled the event meanwhile, it skips `work` and resolves with
-   * undefined.
+   * once, as the handler's last step. It resolves with what `work` returned. If another instance has handled the event
+   * meanwhile, it skips `work` and resolves with undefined.
    *
    * @remarks
    * If your handler writes nothing, you need not call it. The event is then marked as handled when the handler returns.

@@ -1,4 +1,3 @@
-import { inspect } from 'node:util';
 import { UnreadableMessage } from '../core/codec.js';
 import { codeOf } from '../core/database-client.js';
 import type { Failed, Failure, Outcome } from '../core/ports.js';
@@ -21,12 +20,6 @@ export const permanentReason = (error: unknown): Failure['reason'] | undefined =
   // This version of the service cannot read data that a newer one has written.
   if (codeOf(error) === 'newer_version') return 'unknown_type';
   return isPermanent(error) ? 'rejected' : undefined;
-};
-
-export const describeError = (error: unknown): Pick<Failure, 'error' | 'stack'> => {
-  if (!isError(error)) return { error: typeof error === 'string' ? error : inspect(error), stack: '' };
-  const cause = isError(error.cause) ? `\ncaused by ${error.cause.stack ?? error.cause.message}` : '';
-  return { error: `${error.name}: ${error.message}`, stack: `${error.stack ?? ''}${cause}` };
 };
 
 /** Whether an error is a PermanentError, or one of another class with `permanent: true`. */

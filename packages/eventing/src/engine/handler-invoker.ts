@@ -3,6 +3,7 @@ import type { CloudEvent } from '../core/event.js';
 import type { EventTypes } from '../core/event-types.js';
 import { type WithExtensions, withGivenId } from '../core/extensions.js';
 import { isPromise } from '../core/realms.js';
+import { toText } from '../core/thrown.js';
 import { matchesTopic } from '../core/topics.js';
 import { validate } from '../core/validation.js';
 import type { Attempt } from './attempt.js';
@@ -94,7 +95,7 @@ export class HandlerInvoker<Tx> {
     return validate(schema, event.data).then(
       (data) => ({ event: { ...event, data }, handlers }),
       (error: unknown) => {
-        throw new UnreadableMessage('invalid', `data of ${type}: ${String(error)}`, { cause: error });
+        throw new UnreadableMessage('invalid', `data of ${type}: ${toText(error)}`, { cause: error });
       },
     );
   }

@@ -1,6 +1,7 @@
 import type { Failed, Failure, Message, Outcome, RetryPolicy } from '../core/ports.js';
+import { describeError } from '../core/thrown.js';
 import { attemptsBefore } from './attempt-counts.js';
-import { describeError, permanentReason } from './failures.js';
+import { permanentReason } from './failures.js';
 import { delayAfter } from './retry-delays.js';
 import { awaitNewerReplica, isInGracePeriod } from './uncounted-retries.js';
 

@@ -1,6 +1,6 @@
 import { timerSource } from '../core/event.js';
 import type { Delay, Failed, Failure, Message, Outcome, RetryPolicy } from '../core/ports.js';
-import { describeError } from './failures.js';
+import { describeError } from '../core/thrown.js';
 import { delayAfter, longestRetryMs, varied } from './retry-delays.js';
 import type { DecodedTask } from './tasks.js';
 

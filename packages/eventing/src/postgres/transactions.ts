@@ -27,6 +27,7 @@ import {
   TransactionRequiredError,
 } from '../core/database-client.js';
 import { isError } from '../core/realms.js';
+import { toReadable, toText } from '../core/thrown.js';
 import type { Attempt } from '../engine/attempt.js';
 import { addTag, type Backend, cancelBackend, newTag, terminateBackend } from './backends.js';
 import { reserveNextEvent, type FirstStatements, Handover } from './chain.js';
@@ -215,7 +216,7 @@ export class Transactions<Tx> {
     attempt.hasFailedByItself = true;
     // When COMMIT is refused, Drizzle's message has only the SQL, so add the server's reason.
     const hidesReason =
-      phase === 'commit' && !isLost && isRefusedCommit(ownError) && !String(ownError).includes(messageOf(ownError));
+      phase === 'commit' && !isLost && isRefusedCommit(ownError) && !toText(ownError).includes(messageOf(ownError));
     return hidesReason ? new Error(`COMMIT failed: ${messageOf(ownError)}`, { cause: ownError }) : ownError;
   }
 
@@ -295,7 +296,7 @@ const timeoutSettings: Readonly<Record<string, string>> = {
 const isRefusedCommit = (error: unknown): boolean => {
   if (cannotCommit(error)) return true;
   // Some database clients say so only in their message.
-  if (isError(error) && error.message.includes('rolled back')) return true;
+  if (isError(error) && toText(error).includes('rolled back')) return true;
   if (sqlStateOf(error) in timeoutSettings) return false;
   return !isConnectionError(error) && codesOf(error).some((code) => /^[\dA-Z]{5}$/.test(code));
 };
@@ -408,8 +409,8 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
         },
         (error: unknown) => {
           end();
-          // oxlint-disable-next-line typescript/prefer-promise-reject-errors -- a handler can throw anything
-          reject(error);
+          // oxlint-disable-next-line typescript/prefer-promise-reject-errors -- a hook can throw anything
+          reject(toReadable(error));
         },
       );
       this.attempt.onAbandon((reason) => void this.giveUp(reason));
@@ -456,7 +457,7 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
       const fail = (error: unknown): void => {
         end();
         // oxlint-disable-next-line typescript/prefer-promise-reject-errors -- a handler can throw anything
-        reject(error);
+        reject(toReadable(error));
       };
       this.phase = 'handler';
       this.hasHandler = true;

@@ -21,7 +21,7 @@ import { storeDeadLetter } from './dead-letters.js';
 import { type FailingStep, noteFailure } from './failing-steps.js';
 import { Gathering } from './gathering.js';
 import { type ClaimResult, type Deferral, JobStore, type JobStoreOptions } from './store.js';
-import { stateOf } from './stored-messages.js';
+import { stateOf, withRootCause } from './stored-messages.js';
 import type { Job } from './table.js';
 
 /** Lets the readers of a consumer share one capacity. */
@@ -315,7 +315,7 @@ export class QueueReader implements Source {
     if (outcome.type === 'park') return this.giveUp(job, message, outcome);
     const { delay, failure, uncounted } = outcome;
     const state = stateOf({ attempts: attemptsAfter(message, outcome), postponed: uncounted ? message.postponed : undefined });
-    const deferral: Deferral = { job, state, ms: delay.ms, error: failure.error, isFailure: !uncounted };
+    const deferral: Deferral = { job, state, ms: delay.ms, error: withRootCause(failure), isFailure: !uncounted };
     return this.storeFailure('the database', () => store.defer(deferral));
   }
 
@@ -332,7 +332,7 @@ export class QueueReader implements Source {
     // Timers and runs of schedules never came through a broker, so their dead letters stay in the database.
     const broker = message.envelope?.kind ? undefined : options.broker?.();
     const write = <Result>(work: () => Promise<Result>): Promise<Result> => this.storeFailure('the dead letters', work);
-    const stateAndError = { job, state: stateOf({ attempts: attemptsAfter(message, outcome) }), error: failure.error };
+    const stateAndError = { job, state: stateOf({ attempts: attemptsAfter(message, outcome) }), error: withRootCause(failure) };
     const countedFailure = { ...stateAndError, isFailure: true, endsAnyClaim };
     if (afterLastFailure === 'hold') return write(() => store.defer({ ...countedFailure, ms: Infinity }));
     const { beforeDeadLetter } = options;

@@ -1,4 +1,5 @@
 import type { Message, Postponed } from '../core/ports.js';
+import { type Description, rootCauseOf } from '../core/thrown.js';
 import { storable } from '../postgres/sql.js';
 
 // Tables keep a message as its body and the JSON column `envelope`.
@@ -7,8 +8,21 @@ export const base64Of = (body: Uint8Array): string => Buffer.from(body.buffer, b
 
 export const envelopeOf = ({ envelope, earlier }: Partial<Message>): string => JSON.stringify({ envelope, earlier });
 
+const maxErrorLength = 2_000;
+
 /** An error message as the column `error` keeps it. */
-export const errorTextOf = (error: string): string => storable(error.slice(0, 2_000));
+export const errorTextOf = (error: string): string => storable(error.slice(0, maxErrorLength));
+
+/** Work that waits for a retry has no column for a stack, so its error gets the innermost cause as a last line, for the operators' lists. */
+export const withRootCause = (failure: Description): string => {
+  const cause = rootCauseOf(failure);
+  if (cause === undefined) return failure.error;
+  const line = `\n(caused by ${cause})`;
+  return failure.error.slice(0, maxErrorLength - line.length) + line;
+};
+
+/** Undoes `withRootCause`. */
+export const withoutRootCause = (error: string): string => error.replace(/\n\(caused by .*\)$/, '');
 
 export interface MessageRow {
   /** Base64. */

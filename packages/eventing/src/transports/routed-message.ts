@@ -1,6 +1,7 @@
 import { encodeEvent } from '../core/codec.js';
 import type { CloudEvent } from '../core/event.js';
 import { type Envelope, RefusedEvent } from '../core/ports.js';
+import { toText } from '../core/thrown.js';
 import { encodeWith } from './rabbitmq/encode.js';
 import { propertiesOf } from './rabbitmq/messages.js';
 
@@ -28,6 +29,6 @@ export const routedMessageOf = (
       },
     };
   } catch (error) {
-    return new RefusedEvent(`encode failed: ${String(error)}`, { cause: error });
+    return new RefusedEvent(`encode failed: ${toText(error)}`, { cause: error });
   }
 };

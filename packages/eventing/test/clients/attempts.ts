@@ -4,6 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'chai';
+import fc from 'fast-check';
 import pg from 'pg';
 import { listSchedules, runScheduleNow } from '../../src/features/cron/schedule-rows.js';
 import { type CloudEvent, createEventing, type DatabaseClient, RetryAfter } from '../../src/index.js';
@@ -13,6 +14,7 @@ import { readSaga, requestSagaFailure } from '../../src/features/sagas/stored-sa
 import { yearly, yearlyRun } from '../features/cron/report-schedule.js';
 import { testServerUrl } from '../../src/testing/test-database.js';
 import { endBackends } from '../support/test-log.js';
+import { thrownValues } from '../support/thrown-values.js';
 import type { Service } from './service.js';
 import { failureOf } from './loans.js';
 
@@ -153,6 +155,44 @@ const losesConnection =
 
 /** Which failures cost an attempt. */
 export const scenarios: Readonly<Record<string, Scenario>> = {
+  'rolls back and makes a dead letter, whatever a handler, a middleware or a transaction throws': async ({
+    eventing,
+    service,
+    retry,
+    column,
+    notes,
+  }) => {
+    const values = fc.sample(thrownValues, { seed: 1, numRuns: 40 });
+    const writeAndThrow = async ({ subject }: Pick<CloudEvent, 'subject'>, tx: unknown) => {
+      await service.insert(tx, Number(subject));
+      throw values[Number(subject)]?.();
+    };
+    eventing.consumer('handler', { retry }).on('note.due', writeAndThrow);
+    eventing
+      .consumer('transaction', { retry, transaction: false })
+      .on('note.due', (event, { transaction }) => transaction((tx) => writeAndThrow(event, tx)));
+    const wrapped = eventing.consumer('middleware', { retry });
+    wrapped.use(({ events, tx }, next) => next().then(() => writeAndThrow(events[0], tx)));
+    wrapped.on('note.due', () => undefined);
+    await eventing.start();
+    const events = values.map((_, index) => ({ type: 'note.due', subject: `${index}`, data: {} }));
+    await service.begin((tx) => eventing.publish(tx, events));
+    await until(async () => (await column('select 1 from eventing.dead_letters')).length === 3 * values.length);
+
+    // Without the engine, the adapter itself must roll back, and reject with the very value.
+    for (const [index, make] of values.entries()) {
+      const value = make();
+      const isSame = await service.database
+        .transaction(async (tx) => {
+          await service.insert(tx, index);
+          throw value;
+        })
+        .catch((error: unknown) => error === value);
+      expect(isSame, `value ${index}`).to.equal(true);
+    }
+    await service.database.transaction(() => Promise.resolve());
+    expect([await notes(), await column('select id from eventing.inbox')]).to.deep.equal([[], []]);
+  },
   'counts a constraint that fails at COMMIT': counts(
     (service, tx) => service.run(tx, 'insert into late values (1), (1)'),
     /unique ?constraint/i,

@@ -3,6 +3,7 @@ import { inChunks } from '../../core/collections.js';
 import { type DatabaseClient, isOpen, type Queryable, writeIn } from '../../core/database-client.js';
 import { withoutErrorName } from '../../core/errors.js';
 import { checkText, InvalidValue } from '../../core/validation.js';
+import { withoutRootCause } from '../../queue/stored-messages.js';
 
 // A row of eventing.job_results says how a job ended. Its primary key decides between a cancellation and the handler's commit: a handler adds the
 // row as the last step of its transaction, so a cancellation waits for a commit but not for a handler. The state `committed` means that a handler
@@ -152,7 +153,7 @@ export const statusOf = ({ consumer }: JobKey, { isUntracked, ended, queued }: S
     return {
       state: isRunning ? 'running' : 'waiting',
       attempt: (counts?.attempts ?? 0) + (counts?.tries ?? 0) + (isRunning ? 1 : 0),
-      error: error && withoutErrorName(error),
+      error: error && withoutErrorName(withoutRootCause(error)),
       result: null,
     };
   }

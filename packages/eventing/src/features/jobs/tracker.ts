@@ -15,11 +15,13 @@ import { contextOf, type OnError } from '../../core/errors.js';
 import { type CloudEvent, scheduleSource, timerSource } from '../../core/event.js';
 import { extensionsOf } from '../../core/extensions.js';
 import type { Failure, Message } from '../../core/ports.js';
+import { toText } from '../../core/thrown.js';
 import type { Attempt } from '../../engine/attempt.js';
 import type { Work } from '../../engine/tasks.js';
 import { leaveHandlerRole } from '../../postgres/roles.js';
 import { isUnclaimed, skipDiskFlush, storable } from '../../postgres/sql.js';
 import { errorTextOf } from '../../queue/stored-messages.js';
+import { readJobs } from './results.js';
 
 /** The reason of a handler's `signal`, and the error that rolls its transaction back. */
 class JobCancelled extends CommitRefused {
@@ -181,8 +183,42 @@ export class Tracker {
     const result = this.resultOf(attempt);
     const isSkipped = attempt.begunAt === undefined;
     const endings = events.map((event) => ({ event, attempt: attempt.numberOf(event), result, isSkipped }));
-    await throughOutage(attempt, () => this.record('done', endings, { waitsForDisk: false }).catch(throwUnrecorded));
+    if (isSkipped) await this.checkEarlierResult(attempt);
+    try {
+      await throughOutage(attempt, () => this.record('done', endings, { waitsForDisk: false }).catch(throwUnrecorded));
+    } catch (error) {
+      // The inbox has the event, so its handler does not run again.
+      if (result !== undefined) this.reportLostResult(attempt, `may be lost: ${toText(error)}`, error);
+      throw error;
+    }
     return undefined;
+  }
+
+  /** Reports a job whose handler committed in an earlier delivery, and was interrupted before its result was stored. */
+  private async checkEarlierResult(attempt: Attempt): Promise<void> {
+    const { database, consumer } = this.options;
+    const reads = attempt.events.map(({ source, id }) => ({
+      consumer,
+      source: storable(source),
+      eventId: storable(id),
+      needsQueue: false,
+    }));
+    const [stored] = await readJobs(database, reads).catch(throwOutage);
+    if (stored?.ended?.state === 'committed')
+      this.reportLostResult(
+        attempt,
+        'is stored as null, because its handler was interrupted after its transaction had committed',
+      );
+  }
+
+  private reportLostResult({ events: [event] }: Attempt, what: string, cause?: unknown): void {
+    if (!event) return;
+    const { consumer, onError } = this.options;
+    onError(new Error(`The result of ${event.type} ${event.id} ${what}`, { cause }), {
+      part: 'consumer',
+      consumer,
+      ...contextOf(event),
+    });
   }
 
   private readonly isCancelled = batched(async (events: readonly CloudEvent[]): Promise<readonly boolean[]> => {
@@ -215,17 +251,16 @@ export class Tracker {
   }
 
   /** What the handler returned, as JSON. A value that cannot be stored is reported, and does not fail the job. */
-  private resultOf({ result, events: [event] }: Attempt): string | undefined {
-    if (result === undefined || !event) return undefined;
+  private resultOf(attempt: Attempt): string | undefined {
+    const { result } = attempt;
+    if (result === undefined) return undefined;
     try {
       const json = JSON.stringify(result) as string | undefined;
       if (json === undefined) throw new TypeError(`a ${typeof result} is not JSON`);
       if (Buffer.byteLength(json) > maxResultBytes) throw new RangeError('it is larger than 64 KiB as JSON');
       return json;
     } catch (cause) {
-      const { consumer, onError } = this.options;
-      const message = `The result of ${event.type} ${event.id} is stored as null: ${String(cause)}`;
-      onError(new Error(message, { cause }), { part: 'consumer', consumer, ...contextOf(event) });
+      this.reportLostResult(attempt, `is stored as null: ${toText(cause)}`, cause);
       return undefined;
     }
   }

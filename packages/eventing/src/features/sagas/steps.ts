@@ -4,6 +4,7 @@ import type { DatabaseClient, Queryable } from '../../core/database-client.js';
 import { contextOf } from '../../core/errors.js';
 import { type CloudEvent, newId, timerSource } from '../../core/event.js';
 import { extensionsOf, type ExtensionValues } from '../../core/extensions.js';
+import { toText } from '../../core/thrown.js';
 import { checkEvent, checkText, type Schema, validate } from '../../core/validation.js';
 import type { HandlerContext } from '../../engine/consumer-types.js';
 import { storable } from '../../postgres/sql.js';
@@ -303,7 +304,7 @@ class Step<Tx> {
     const state = structuredClone(this.locked.row.state);
     if (!this.saga.state) return state;
     return (await validate(this.saga.state, state).catch((error: unknown) => {
-      throw unknownToInstance(`a schema that refuses its stored state (${String(error)})`);
+      throw unknownToInstance(`a schema that refuses its stored state (${toText(error)})`);
     })) as object;
   }
 
@@ -312,7 +313,7 @@ class Step<Tx> {
     const schema = this.service.types.schemaOf(event.type);
     if (!schema) return { ...event };
     const data = await validate(schema, event.data).catch((error: unknown) => {
-      throw new UnreadableMessage('invalid', `data of ${event.type}: ${String(error)}`, { cause: error });
+      throw new UnreadableMessage('invalid', `data of ${event.type}: ${toText(error)}`, { cause: error });
     });
     return { ...event, data };
   }

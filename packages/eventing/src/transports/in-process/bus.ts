@@ -18,6 +18,7 @@ import {
 } from '../../core/ports.js';
 import { attemptsAfter } from '../../engine/attempt-counts.js';
 import { RefusedCopies } from '../../engine/refused-copies.js';
+import { withRootCause } from '../../queue/stored-messages.js';
 import { type Delivery, InProcessQueue, type QueueLengths, type QueueListener } from './queue.js';
 
 interface InProcessOptions {
@@ -214,7 +215,14 @@ class InProcessReceiver implements Receiver, QueueListener {
     if (outcome?.type === 'done') delivery.resolve();
     if (outcome?.type === 'retry') {
       const { delay, uncounted, failure } = outcome;
-      this.options.queue.retry(delivery, delay.ms, uncounted, failure.error, attemptsAfter(delivery, outcome), delay.tier);
+      this.options.queue.retry(
+        delivery,
+        delay.ms,
+        uncounted,
+        withRootCause(failure),
+        attemptsAfter(delivery, outcome),
+        delay.tier,
+      );
     }
     if (outcome?.type === 'park') await this.deadLetterOrRequeue(delivery, outcome.failure);
   }

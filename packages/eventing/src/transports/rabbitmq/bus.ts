@@ -6,6 +6,7 @@ import { pausedFor } from '../../core/background.js';
 import { encodeEvent } from '../../core/codec.js';
 import type { CloudEvent } from '../../core/event.js';
 import { type ConsumerQueue, EventBus, type Problem, RefusedEvent, type Receiver, type Subscription } from '../../core/ports.js';
+import { toText } from '../../core/thrown.js';
 import { inPublishSpan } from '../../core/tracing.js';
 import { messageOf } from './connect.js';
 import { Connection, RenewableChannel, type Session, withRenewable } from './connection.js';
@@ -153,7 +154,6 @@ export class RabbitMqEventBus extends EventBus {
   }
 
   override async subscribe(subscription: Subscription): Promise<Receiver> {
-    if (this.closing.signal.aborted) throw new Error('the bus is closed');
     const { service } = subscription;
     this.declaration.addSubscription(subscription);
     const { publishing, declaration, publisher, onError } = this;
@@ -162,6 +162,7 @@ export class RabbitMqEventBus extends EventBus {
       await declaration.declareService(session.model, service).catch(onError);
       await untilRouted(session.model);
     }
+    if (this.closing.signal.aborted) throw new Error('the bus is closed');
     this.consuming ??= this.connect('consumer', openChannel);
     const connection = this.consuming;
     const consumer = new RabbitMqReceiver(subscription, { connection, publisher, declaration, onError });
@@ -205,7 +206,7 @@ export class RabbitMqEventBus extends EventBus {
         onUnrouted,
       };
     } catch (error) {
-      const fault = new RefusedEvent(`encode failed: ${String(error)}`, { cause: error });
+      const fault = new RefusedEvent(`encode failed: ${toText(error)}`, { cause: error });
       return { exchange, routingKey, body: Buffer.alloc(0), options, subject, fault };
     }
   }

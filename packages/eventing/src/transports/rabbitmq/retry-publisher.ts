@@ -1,6 +1,7 @@
 import { pauseBefore, pausedFor } from '../../core/background.js';
 import type { Copy, Failed, Failure, Message, Subscription } from '../../core/ports.js';
 import { RefusedCopies } from '../../engine/refused-copies.js';
+import { withRootCause } from '../../queue/stored-messages.js';
 import type { Declaration } from './declaration.js';
 import type { Delivery, DeliveryChannel } from './delivery-channel.js';
 import { buildRetryHeaders, copyTo, deadLetterHeaders, toHistory } from './messages.js';
@@ -28,7 +29,8 @@ const describeCopy = (destination: Destination): Copy => {
   if (destination.type === 'dead-letter-queue') return { kind: 'dead letter' };
   const { uncounted, delay, failure } = destination.retry;
   const kind = uncounted ? 'uncounted retry' : 'retry';
-  return destination.type === 'retry-queue' ? { kind, delay, error: failure.error } : { kind, error: failure.error };
+  const error = withRootCause(failure);
+  return destination.type === 'retry-queue' ? { kind, delay, error } : { kind, error };
 };
 
 interface RetryPublisherOptions {

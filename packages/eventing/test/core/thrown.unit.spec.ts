@@ -1,0 +1,86 @@
+import { expect } from 'chai';
+import fc from 'fast-check';
+import { isConnectionError, isLocked, isOutage, messageOf, sqlStateOf } from '../../src/core/database-client.js';
+import { describeError, rootCauseOf, toMessage, toReadable, toText } from '../../src/core/thrown.js';
+import { permanentReason, PermanentError } from '../../src/engine/failures.js';
+import { RetryAfter, retryAfterIn } from '../../src/engine/retry-after.js';
+import { errorTextOf, withoutRootCause, withRootCause } from '../../src/queue/stored-messages.js';
+import { thrownValues } from '../support/thrown-values.js';
+
+const refused = (address: string) => Object.assign(new Error(`connect ECONNREFUSED ${address}`), { code: 'ECONNREFUSED' });
+const withFailingMessage = (error: Error) =>
+  Object.defineProperty(error, 'message', {
+    get: () => {
+      throw new TypeError('no response');
+    },
+  });
+
+describe('a thrown value', () => {
+  it('is described, and its failure is assessed, whatever it is', () => {
+    const property = fc.property(thrownValues, (make) => {
+      const value = make();
+      const { error, stack } = describeError(value);
+      for (const text of [error, stack, toText(value), toMessage(value), messageOf(value), sqlStateOf(value)])
+        expect(text).to.be.a('string');
+      const readable = toReadable(value);
+      expect([isOutage(readable), isLocked(readable), isConnectionError(readable)]).to.deep.equal([false, false, false]);
+      expect([permanentReason(readable), retryAfterIn(readable)]).to.deep.equal([undefined, undefined]);
+    });
+    fc.assert(property, { seed: 1, numRuns: 3_000 });
+  });
+
+  it('stays the same value if it can be read', () => {
+    for (const value of [new Error('declined'), Object.create(null), { status: 502 }, 'declined', undefined])
+      expect(toReadable(value)).to.equal(value);
+  });
+
+  it('keeps its meaning if only its message or its cause cannot be read', () => {
+    expect(permanentReason(toReadable(withFailingMessage(new PermanentError())))).to.equal('rejected');
+    const retryAfter = new RetryAfter(5, { cause: withFailingMessage(new Error('busy')) });
+    expect(retryAfterIn(toReadable(retryAfter))).to.equal(retryAfter);
+  });
+
+  it('does not end the process if it is a promise that rejects', async () => {
+    expect(toReadable(Promise.reject(new Error('late')))).to.be.instanceOf(Error);
+    await new Promise(setImmediate);
+  });
+});
+
+describe('the description of an error', () => {
+  it('has the innermost cause beside its usual text, also inside an AggregateError', () => {
+    const cause = Object.assign(new AggregateError([refused('::1:9'), refused('127.0.0.1:9')], ''), { code: 'ECONNREFUSED' });
+    const description = describeError(new TypeError('fetch failed', { cause }));
+
+    expect(description.error).to.equal('TypeError: fetch failed');
+    expect(description.stack.match(/^caused by .*/gm)).to.deep.equal([
+      'caused by AggregateError [ECONNREFUSED]',
+      'caused by Error: connect ECONNREFUSED ::1:9',
+      'caused by Error: connect ECONNREFUSED 127.0.0.1:9',
+    ]);
+    expect(withRootCause(description)).to.equal('TypeError: fetch failed\n(caused by Error: connect ECONNREFUSED 127.0.0.1:9)');
+    expect(withoutRootCause(withRootCause(description))).to.equal(description.error);
+  });
+
+  it('keeps no other property of a cause, because it can hold credentials', () => {
+    const config = { headers: { authorization: 'Bearer s3cret' } };
+    const causes = [Object.assign(new Error('401'), { config }), { code: 'DENIED', config }, config];
+    const { stack } = describeError(new AggregateError(causes, 'all failed'));
+
+    expect(stack.match(/^caused by .*/gm)).to.deep.equal(['caused by Error: 401', 'caused by [DENIED]']);
+    expect(stack).not.to.include('s3cret');
+  });
+
+  it('does not repeat a cause that the error quotes', () => {
+    const cause = new RangeError('amount is\ntoo small');
+    expect(rootCauseOf(describeError(new Error(`the charge failed: ${cause.message}`, { cause })))).to.equal(undefined);
+  });
+
+  it('keeps the innermost cause of a long chain of long errors within the limits of the stores', () => {
+    let error = new Error('the disk is full');
+    for (let depth = 0; depth < 30; depth += 1) error = new Error(`step ${depth} ${'x'.repeat(5_000)}`, { cause: error });
+    const description = describeError(error);
+
+    expect(description.stack.length).to.be.below(8_192);
+    expect(errorTextOf(withRootCause(description))).to.match(/\(caused by Error: the disk is full\)$/);
+  });
+});
