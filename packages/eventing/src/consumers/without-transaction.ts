@@ -1,5 +1,6 @@
 import { BookkeepingFailed, isLocked, isOutage } from '../core/database-client.js';
 import type { CloudEvent } from '../core/event.js';
+import { toText } from '../core/thrown.js';
 import type { Attempt } from '../engine/attempt.js';
 import type { Transaction } from '../engine/middleware.js';
 import { Outage } from '../engine/outage.js';
@@ -76,7 +77,8 @@ export const handleWithoutTransaction = async <Tx>(
       onTransaction?.(tx);
       return work(tx);
     };
-    const result = await throughOutage(attempt, () => inbox.perHandler.once(attempt, event, handler.suffixes, begin));
+    const results = new Map<string, Result>();
+    const result = await throughOutage(attempt, () => inbox.perHandler.once(attempt, event, handler.suffixes, begin, results));
     state.isCommitted = true;
     attempt.isCommitted = handler.isLast;
     return result;
@@ -108,7 +110,7 @@ export const handleWithoutTransaction = async <Tx>(
   } catch (error) {
     if (!state.isCommitted) throw error;
     const message = `The handler of ${event.type} ${event.id} failed after its transaction had committed, and does not run again`;
-    onError(new Error(`${message}: ${String(error)}`, { cause: error }));
+    onError(new Error(`${message}: ${toText(error)}`, { cause: error }));
   }
   if (state.committing) return;
   // Without an effect in the database, the record of the event is enough.
@@ -146,7 +148,7 @@ export const throughOutage = async <Result>(attempt: Attempt, step: () => Promis
         outage ??= new Outage(attempt.options.watchdog);
         if (isOutage(error)) await outage.recordFailure(error);
         // A plain Error counts as a failed attempt of the handler.
-        if (isOutage(error) && outage.isCausedBySlowHandler) throw new Error(String(error), { cause: error });
+        if (isOutage(error) && outage.isCausedBySlowHandler) throw new Error(toText(error), { cause: error });
         attempt.options.watchdog?.failed(error);
         await outage.pause(attempt.signal);
         attempt.check();

@@ -22,22 +22,27 @@ export class HandlerInbox<Tx> {
   /**
    * Runs `work` in a transaction that adds one inbox record for each suffix. If one of them exists already, it skips `work` and
    * resolves with undefined.
+   *
+   * If the answer to COMMIT is lost, the caller repeats the call with the same `results`, which keeps what `work` returned in each
+   * transaction. If one of those transactions has added the records, this resolves with its result.
    */
   once<Result>(
     attempt: Attempt,
     event: CloudEvent,
     suffixes: readonly string[],
     work: (tx: Tx) => Result | PromiseLike<Result>,
+    results = new Map<string, Result>(),
   ): Promise<Result | undefined> {
     return this.options.transactions.run(attempt, async (steps) => {
       if (event.source === timerSource) await steps.query(readCommitted);
       const added = await steps
         .query<Added>(insertRecords(this.options, recordsOf(attempt, event, suffixes), attempt))
         .catch(explainLock);
-      if (!added[0]) return undefined;
+      if (!added[0]) return results.size > 0 ? this.findCommittedResult(steps, event, suffixes, results) : undefined;
       // Some records existed already. That means a duplicate, unless `erase` has added them.
       if (added.length < suffixes.length && !(await this.wasErased(steps, event))) return undefined;
       const result = await steps.call(work);
+      results.set(added[0].xid, result);
       const step = this.options.buildLastStep?.(attempt, [event], added[0].role);
       if (step) await steps.finishWith(step);
       return result;
@@ -74,6 +79,21 @@ export class HandlerInbox<Tx> {
       return wanted.map((_, index): readonly string[] => byIndex.get(index)?.map(({ suffix }) => suffix) ?? []);
     },
   );
+
+  /** A row's `xmin` is the id of the transaction that added it, without the upper 32 bits. */
+  private async findCommittedResult<Result>(
+    transaction: Queryable,
+    event: CloudEvent,
+    [suffix = '']: readonly string[],
+    results: ReadonlyMap<string, Result>,
+  ): Promise<Result | undefined> {
+    const { source, id } = storedKeyOf(event);
+    const [row] = await transaction.query<{ writer: string }>({
+      text: 'select xmin::text as writer from eventing.inbox where source = $1::text and id = $2::text and service = $3::text',
+      values: [source, id + suffix, this.options.consumer],
+    });
+    return [...results].find(([xid]) => `${BigInt.asUintN(32, BigInt(xid))}` === row?.writer)?.[1];
+  }
 
   /**
    * `erase` adds an event's record so that no handler begins, and marks it with a second record. A handler that had begun may

@@ -23,7 +23,7 @@ type Key = Pick<CloudEvent, 'source' | 'id'>;
  * A row that the statement of `insertRecords` returns for each record that it has added. The type is exact only for several records: the
  * statement for a single record does not select `source` and `id`, so read them only if you passed more than one.
  */
-export type Added = Key & { readonly role: string; readonly isolation: string };
+export type Added = Key & { readonly role: string; readonly isolation: string; readonly xid: string };
 
 export interface InboxRecord extends Key {
   /** Milliseconds since 1970. */
