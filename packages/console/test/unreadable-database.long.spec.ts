@@ -45,6 +45,18 @@ describe('A database that the console cannot read', () => {
       expect((await ops.call('GET', '/queues?service=billing')).body).to.deep.include({ unavailable: ['billing'] });
     });
 
+  it('ends a transaction of the console within a minute of silence, and keeps no limit on the connection', async () => {
+    const database = new ServiceDatabase('billing', team.pool.options.connectionString ?? '', 1);
+    const readLimit = {
+      text: `select setting::integer as ms from pg_settings where name = 'idle_in_transaction_session_timeout'`,
+    };
+    const [inside] = await database.transaction((tx) => tx.query<{ ms: number }>(readLimit));
+    const [after] = await database.query<{ ms: number }>(readLimit);
+    await database.close();
+    expect(inside?.ms).to.be.within(1, 60_000);
+    expect(after?.ms).to.equal(0);
+  });
+
   it('fails a read that needs all queues, such as the check before an erasure', async () => {
     const database = new ServiceDatabase('depot', `postgres://${brokenServer}/none`);
     const failure = await readQueues(undefined, [database]).catch((error: unknown) => error);

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 import { parseArgs } from 'node:util';
-import { type DatabaseClient, messageOf } from './core/database-client.js';
+import { type DatabaseClient, limitIdleTime, messageOf } from './core/database-client.js';
 import { isError } from './core/realms.js';
 import { removeConsumer } from './features.js';
 import { eraseEvents } from './features/jobs/erase.js';
@@ -122,6 +122,7 @@ const printRefused = async (database: DatabaseClient, only: string | undefined):
 const discard = async (database: DatabaseClient, only: string | undefined, id: string): Promise<void> => {
   for (const service of await servicesIn(database, only)) {
     const isDiscarded = await database.transaction(async (tx) => {
+      await database.queryIn(tx, limitIdleTime);
       if (!(await discardRefusedEvent({ query: (statement) => database.queryIn(tx, statement) }, service, id))) return false;
       // Record the discard as the console does, so that journeys and erasure stop waiting for the event.
       await database.queryIn(tx, {

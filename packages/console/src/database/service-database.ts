@@ -19,6 +19,9 @@ export interface KnownConsumer {
   readonly exchange: string | null;
 }
 
+/** If the connection falls silent, PostgreSQL ends the transaction, because a service may be waiting for its locks. */
+const begin = `begin isolation level read committed; set local lock_timeout = '5s'; set local idle_in_transaction_session_timeout = '30s'`;
+
 const lateSeconds = 10;
 const observedSeconds = 3;
 
@@ -76,7 +79,7 @@ export class ServiceDatabase implements Queryable {
       (await client.query<Row>(text, [...values]).catch(throwExplained)).rows;
     let isOpen = true;
     try {
-      await query({ text: `begin isolation level read committed; set local lock_timeout = '5s'` });
+      await query({ text: begin });
       const result = await work({ query });
       await query({ text: 'commit' });
       isOpen = false;

@@ -1,4 +1,4 @@
-import { type DatabaseClient, type Queryable, readCommitted } from '../core/database-client.js';
+import { type DatabaseClient, limitIdleTime, type Queryable, readCommitted } from '../core/database-client.js';
 import { matchesTopic } from '../core/topics.js';
 import { readInstances } from '../postgres/instances.js';
 import { countWaiting } from '../queue/counts.js';
@@ -72,6 +72,7 @@ interface TypeCount {
 /** The lock waits for relays that are filling the queue, and "read committed" lets the count see the events that they added. */
 const lockSubscription = async (database: Queryable, consumer: string): Promise<Subscription> => {
   await database.query(readCommitted);
+  await database.query(limitIdleTime);
   await database.query({ text: 'select 1 as one from eventing.queues where consumer = $1::text for update', values: [consumer] });
   const queues = await readQueues(database);
   return {
