@@ -67,14 +67,14 @@ export class Comparison {
   private async noteInstances({ epoch, recordsRetries, lastStart }: Instances): Promise<void> {
     const now = this.consumer.now();
     const { unrecordedUntil, lastStartAt } = this.record;
-    // Nothing is known of an instance that came and went between two checks. It may have run an earlier release.
+    // An instance that came and went between two checks may have requeued messages too.
     const hasMissedInstance = lastStart.at !== lastStartAt && !lastStart.isRunning;
     if (hasMissedInstance || epoch !== this.record.epoch) this.update({ disturbedAt: now });
     this.update({ epoch, lastStartAt: lastStart.at });
 
     if (!recordsRetries) this.update({ unrecordedUntil: 'now' });
     else if (unrecordedUntil === 'unknown') this.update({ unrecordedUntil: (await this.consumer.wasUpdated()) ? now : 0 });
-    else if (unrecordedUntil === 'now' || hasMissedInstance) this.update({ unrecordedUntil: now });
+    else if (unrecordedUntil === 'now') this.update({ unrecordedUntil: now });
   }
 
   /** The consumer has passed the present if its queue is empty, and otherwise the time at which its newest handled event was appended. */
@@ -97,7 +97,8 @@ export class Comparison {
     for (const follower of this.followers) {
       if (entries.size >= maxEntries) break;
       const events = await follower.collectEvents(passedAt, maxEntries - entries.size);
-      const retries = await follower.collectRetries(passedAt - this.hiddenMs);
+      // The margin lets the row of a retry commit, because the rows that are due by this time are never read again.
+      const retries = await follower.collectRetries(passedAt - this.intervalMs);
       for (const entry of [...events, ...retries]) if (!entries.has(keyOf(entry))) entries.set(keyOf(entry), entry);
     }
     this.update({ entries: [...entries.values()] });
@@ -119,7 +120,7 @@ export class Comparison {
       return letterIds.has(id) ? 'dead letter' : undefined;
     };
 
-    const situation = this.describeSituation(instances);
+    const situation = this.describeSituation(queue, instances);
     const judged = missing.map((event) => judge(event.entry, { ...event, place: findPlace(event) }, situation));
     this.update({ entries: [...untouched, ...judged] });
   }
@@ -145,11 +146,12 @@ export class Comparison {
     return ids ?? new Set(trusted);
   }
 
-  private describeSituation({ unlisted }: Instances): Situation {
+  private describeSituation({ isEmpty }: Queue, { unlisted }: Instances): Situation {
     const { passedAt, disturbedAt, unrecordedUntil, letters } = this.record;
     return {
       now: this.consumer.now(),
       passedAt,
+      isQueueEmpty: isEmpty,
       disturbedAt,
       unrecordedUntil: typeof unrecordedUntil === 'number' ? unrecordedUntil : Infinity,
       maxRetryMs: this.consumer.maxRetryMs,

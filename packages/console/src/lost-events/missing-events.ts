@@ -65,7 +65,7 @@ export interface Entry extends EarlierEntry {
   readonly time: number;
   /** A `suspect` was found nowhere, but is not yet proven to be `lost`. A `stored` event is in a table, and a `dead letter` is on RabbitMQ. */
   readonly state: 'in flight' | 'stored' | 'dead letter' | 'suspect' | 'lost' | 'resent';
-  /** How many checks in a row have found it in the same place, or found a suspect to be gone. */
+  /** How many checks in a row have found it in the same place. For a suspect, how many have found it to be gone. */
   readonly checks: number;
   /** When it entered its state. For a new suspect, a time by which it had been published. */
   readonly since?: number;

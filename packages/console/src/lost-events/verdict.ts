@@ -25,6 +25,7 @@ export interface Situation {
   readonly now: number;
   /** The last moment that the consumer has passed. */
   readonly passedAt: number;
+  readonly isQueueEmpty: boolean;
   /** The last time that an instance came, went, reconnected or requeued. Any message may have returned to the queue then. */
   readonly disturbedAt: number;
   /** Until this time, an instance may have sent a retry without recording it. */
@@ -58,7 +59,9 @@ export const judge = (entry: Entry, sighting: Sighting, situation: Situation): E
 
   // `status` warns of a suspect whose `overdueChecks` have reached this limit.
   const overdueChecks = Math.min((entry.overdueChecks ?? 0) + 1, checksUntilWarning);
-  if (verdict !== 'gone') return { ...entry, checks: 0, overdueChecks, doubt: verdict };
+  // A doubt only interrupts the count, because instances that come and go would otherwise put off the alarm for ever. The last two checks
+  // must still follow each other.
+  if (verdict !== 'gone') return { ...entry, checks: Math.min(entry.checks, checksUntilLost - 2), overdueChecks, doubt: verdict };
 
   const checks = entry.checks + 1;
   return checks < checksUntilLost ? { ...entry, checks, overdueChecks } : withState(entry, 'lost', now);
@@ -70,13 +73,17 @@ const weigh = (since: number, sighting: Sighting, situation: Situation): 'under 
   const { retryDueAt, appendedAt } = sighting;
 
   const isRetry = retryDueAt !== undefined;
-  if (isRetry && passedAt < retryDueAt + hiddenMs) return 'under way';
+  if (isRetry && passedAt < retryDueAt) return 'under way';
 
+  // A queue that was empty just before a disturbance proves nothing, but the event should have arrived by then.
   const mayBeQueued = passedAt < Math.max(since, disturbedAt);
-  if (mayBeQueued) return sighting.isOvertaken ? 'overtaken' : 'under way';
+  if (mayBeQueued && situation.isQueueEmpty) return 'overtaken';
+  // Later events always overtake a retry, so that is no sign of a loss until the retry is long overdue.
+  const isRecentRetry = isRetry && passedAt < retryDueAt + hiddenMs;
+  if (mayBeQueued) return sighting.isOvertaken && !isRecentRetry ? 'overtaken' : 'under way';
 
   // A restart of RabbitMQ shows as a disturbance, and the time for which it hides retries counts from there.
-  if (isRetry && passedAt < disturbedAt + hiddenMs) return 'hidden retry';
+  if (isRetry && passedAt < Math.max(retryDueAt, disturbedAt) + hiddenMs) return 'hidden retry';
 
   // A retry without a row may have been sent at the last possible moment, and with the longest delay.
   const mayHaveUnrecordedRetry = appendedAt <= unrecordedUntil;

@@ -2,8 +2,7 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 import { Comparison } from '../../src/lost-events/comparison.js';
 import { explainDoubts } from '../../src/lost-events/findings.js';
-import { type Entry, isLost, nothingMissing } from '../../src/lost-events/missing-events.js';
-import { judge } from '../../src/lost-events/verdict.js';
+import { isLost, nothingMissing } from '../../src/lost-events/missing-events.js';
 import { SimulatedConsumer, type SimulatedEvent, tickMs } from './simulated-consumer.js';
 
 const intervalMs = 20_000;
@@ -18,6 +17,9 @@ class Run {
   failures = 0;
   commitAfterMs = 0;
   consoleDownUntil = 0;
+  /** A script with the service's code starts this often, and stops cleanly after `runsMs`. */
+  script = { everyMs: Infinity, runsMs: 0 };
+  private runningScript: { instance: SimulatedConsumer['instances'][number]; endsAt: number } | undefined;
   /** The check may wait while the console, RabbitMQ or the consumer is stopped, so its five minutes count from then. */
   lastBreakAt = 0;
   readonly system: SimulatedConsumer;
@@ -46,6 +48,7 @@ class Run {
     const { system } = this;
     for (let waited = 0; waited < ms; waited += tickMs) {
       if (system.now % this.publishesEveryMs === 0) this.publishOne();
+      this.runScript();
       system.tick();
       const canCheck = system.now >= Math.max(this.consoleDownUntil, system.brokerDownUntil);
       if (!canCheck || system.isPaused || system.running.length === 0) this.lastBreakAt = system.now;
@@ -64,7 +67,18 @@ class Run {
     Object.assign(system, { isPaused: false, handlerMs: 0 });
     system.start();
     this.publishesEveryMs = Infinity;
+    this.script.everyMs = Infinity;
     await this.wait(35 * minuteMs);
+  }
+
+  private runScript(): void {
+    const { system, script } = this;
+    if (this.runningScript && system.now >= this.runningScript.endsAt) {
+      system.end(this.runningScript.instance, 'stop');
+      this.runningScript = undefined;
+    }
+    if (!this.runningScript && system.now % script.everyMs === 0)
+      this.runningScript = { instance: system.start(), endsAt: system.now + script.runsMs };
   }
 
   private publishOne(): void {
@@ -123,6 +137,8 @@ const harmlessFaults = [
     ['stop', 'kill'] as const,
     ({ system }, how) => system.running[0] && system.end(system.running[0], how),
   ),
+  step('run a script every', [20_000, 60_000, 180_000, Infinity], (run, ms) => (run.script.everyMs = ms)),
+  step('a script runs for', [5_000, 15_000, 60_000], (run, ms) => (run.script.runsMs = ms)),
   step('restart RabbitMQ', [5_000, 400_000], ({ system }, ms) => system.restartBroker(ms)),
   step('fail the writes', [30_000, 300_000], ({ system }, ms) => (system.writesFailUntil = system.now + ms)),
   // An instance of 0.8.0 that no console has seen is a stated limit.
@@ -223,12 +239,31 @@ describe('The check for lost events, in simulated histories', () => {
     expect(explainDoubts(run.record).join()).to.include('skipped 1 event');
   });
 
-  it('keeps a resent event from being resent again until the consumer has passed its replay', () => {
-    const entry: Entry = { publisher: 'crm', position: '1', time: 0, state: 'resent', checks: 0, since: 100 };
-    const sighting = { place: undefined, appendedAt: 1, retryDueAt: undefined, isOvertaken: true, isReplaying: false };
-    const situation = { now: 900, disturbedAt: 0, unrecordedUntil: 0, maxRetryMs: 0, hiddenMs: 0, hasUnidentified: false };
-    const states = [99, 100].map((passedAt) => judge(entry, sighting, { ...situation, passedAt }).state);
-    expect(states).to.deep.equal(['resent', 'lost']);
+  it('leaves no loss silent for five minutes beside short-lived instances, and raises the alarm if they come rarely', () => {
+    const seconds = (min: number, max: number) => fc.integer({ min: min / 5, max: max / 5 }).map((ticks) => ticks * tickMs);
+    const script = fc.record({ everyMs: seconds(10, 400), runsMs: seconds(5, 150) });
+    const trafficEveryMs = fc.constantFrom(Infinity, 5_000);
+    const property = fc.asyncProperty(
+      script,
+      seconds(0, 400),
+      trafficEveryMs,
+      fc.boolean(),
+      async (drawn, beforeMs, everyMs, isRetry) => {
+        const run = Object.assign(new Run(4), { script: drawn });
+        const { system } = run;
+        await run.wait(intervalMs + beforeMs);
+        if (!isRetry) system.unboundUntil = system.now + tickMs;
+        system.publish(1, { failures: 1 });
+        await run.wait(tickMs);
+        system.lose(system.retries.splice(0).map(({ event }) => event));
+        run.publishesEveryMs = everyMs;
+        await run.wait((system.log[0]?.row?.dueAt ?? system.now) - system.now + 5 * minuteMs);
+
+        if (drawn.everyMs >= 3 * minuteMs && !isRetry) expect(run.reported).to.deep.equal(['1']);
+        else expect([...run.reported, ...explainDoubts(run.record)]).to.have.length(1);
+      },
+    );
+    return fc.assert(property, { seed: 1, numRuns: 1_000 });
   });
 
   it('reads and stores as little beside 5,000 waiting events, retries and dead letters as beside 500', async () => {

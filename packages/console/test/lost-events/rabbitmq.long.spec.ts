@@ -379,7 +379,6 @@ describe('The check for lost events on RabbitMQ', () => {
   for (const [sign, statement] of Object.entries({
     'an earlier migration': `update eventing.schema_versions set applied_at = applied_at - interval '1 day' where version < 11;
                              delete from eventing.consumer_accounts`,
-    'an instance that came and went unseen': `update eventing.consumers set started_at = now() + interval '1 minute'`,
     'the record of a console of 0.8.0': `update eventing.consumer_accounts
                                          set revision = gen_random_uuid(), account = (account::jsonb || '{"samples": []}')::json`,
   }))

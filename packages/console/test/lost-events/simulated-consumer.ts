@@ -70,9 +70,11 @@ export class SimulatedConsumer {
     }
   }
 
-  start(isOld = false): void {
+  start(isOld = false): Instance {
     this.startedAt += 1;
-    this.instances.push({ id: this.startedAt, isOld, held: [], startedAt: this.now, requeues: 0, isKilled: false });
+    const instance = { id: this.startedAt, isOld, held: [], startedAt: this.now, requeues: 0, isKilled: false };
+    this.instances.push(instance);
+    return instance;
   }
 
   /** The heartbeat of a killed instance stays until it is 30 seconds old. */
