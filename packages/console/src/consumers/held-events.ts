@@ -1,5 +1,11 @@
 import type { ConsumerResponse } from '@ordermill/contracts/library';
-import { countHeld, discardRefusedEvent, listHeldSubjects, listRefusedEvents } from '@ordermill/eventing/internal';
+import {
+  countHeld,
+  discardRefusedEvent,
+  listHeldSubjects,
+  listRefusedEvents,
+  withoutRootCause,
+} from '@ordermill/eventing/internal';
 import { DomainError } from '@ordermill/kernel';
 import { withoutTable } from '../database/errors.js';
 import type { ServiceDatabase } from '../database/service-database.js';
@@ -55,7 +61,9 @@ export const findHeldLetter = async (
            where consumer = $1 and letter_id = $2 and error is not null`,
     values: [consumer, uuidOf({ id })],
   });
-  return row && { ...row, id, service: consumer, reason: 'unknown', stack: '', failedAt: row.firstFailedAt };
+  if (!row) return undefined;
+  const error = withoutRootCause(row.error);
+  return { ...row, id, service: consumer, reason: 'unknown', error, stack: '', failedAt: row.firstFailedAt };
 };
 
 /** The UUIDs of those letters whose events hold back a subject of an ordered consumer. */

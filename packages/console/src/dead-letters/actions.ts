@@ -16,6 +16,7 @@ import type { ServiceDatabase } from '../database/service-database.js';
 import type { Cursor } from '../http/paging.js';
 import { buildMatcher, causeOf, type Conditions } from './conditions.js';
 import {
+  causeFieldOf,
   type DeadLetter,
   type DeadLetters,
   type DeadLetterSummary,
@@ -226,8 +227,9 @@ export class DeadLetterActions {
   }
 }
 
-const newGroup = ({ service, type, reason, error, failedAt }: DeadLetter) => {
-  return { service, type, reason, error, count: 0, firstFailedAt: failedAt, lastFailedAt: failedAt };
+const newGroup = (letter: DeadLetter) => {
+  const { service, type, reason, error, failedAt } = letter;
+  return { service, type, reason, error, ...causeFieldOf(letter), count: 0, firstFailedAt: failedAt, lastFailedAt: failedAt };
 };
 
 const newestFirst = (a: Pick<DeadLetter, 'failedAt' | 'id'>, b: Pick<DeadLetter, 'failedAt' | 'id'>): number =>

@@ -1,3 +1,4 @@
+import { withRootCause } from '@ordermill/eventing/internal';
 /** A message that a service could not handle. It waits for an operator. */
 export interface DeadLetter {
   /** `SERVICE.UUID`, stable while the letter exists. */
@@ -21,15 +22,20 @@ export interface DeadLetter {
   readonly headers?: Readonly<Record<string, unknown>>;
 }
 
-export type DeadLetterSummary = Omit<DeadLetter, 'body' | 'stack' | 'routingKey' | 'headers'>;
+export type DeadLetterSummary = Omit<DeadLetter, 'body' | 'stack' | 'routingKey' | 'headers'> & {
+  readonly errorWithCause?: string;
+};
 
-export const summaryOf = ({
-  body: _body,
-  stack: _stack,
-  routingKey: _key,
-  headers: _headers,
-  ...summary
-}: DeadLetter): DeadLetterSummary => summary;
+export const summaryOf = (letter: DeadLetter): DeadLetterSummary => {
+  const { body: _body, stack: _stack, routingKey: _key, headers: _headers, ...summary } = letter;
+  return { ...summary, ...causeFieldOf(letter) };
+};
+
+/** Empty unless the letter's stack has a cause that its error does not mention. */
+export const causeFieldOf = (letter: DeadLetter): Pick<DeadLetterSummary, 'errorWithCause'> => {
+  const errorWithCause = withRootCause(letter);
+  return errorWithCause === letter.error ? {} : { errorWithCause };
+};
 
 /** `shipping.labels.UUID` → `UUID`. */
 export const uuidOf = ({ id }: Pick<DeadLetter, 'id'>): string => id.slice(id.lastIndexOf('.') + 1);

@@ -1,6 +1,6 @@
 // A redrive deletes the dead letter, so the console keeps its error for the journey. Redrives and journeys also work without the table, which an
 // earlier schema lacks, and which a role may not have been granted after an update.
-import { extensionsOf } from '@ordermill/eventing/internal';
+import { extensionsOf, withRootCause } from '@ordermill/eventing/internal';
 import type { AuditRow } from '../database/audit-log.js';
 import { withoutAccess } from '../database/errors.js';
 import type { ServiceDatabase } from '../database/service-database.js';
@@ -14,9 +14,10 @@ export const keepErrors = async (
   letters: readonly DeadLetter[],
   entryIds: readonly string[],
 ): Promise<void> => {
-  const rows = letters.flatMap(({ service, eventId, subject, body, error }, index) => {
+  const rows = letters.flatMap((letter, index) => {
+    const { service, eventId, subject, body } = letter;
     if (eventId === null) return []; // a journey finds errors by event id
-    const texts = { subject: subject && storable(subject), error: storable(error.slice(0, maxErrorLength)) };
+    const texts = { subject: subject && storable(subject), error: storable(withRootCause(letter).slice(0, maxErrorLength)) };
     return [{ id: entryIds[index], consumer: service, extensions: extensionsIn(body), ...texts }];
   });
   if (rows.length === 0) return;

@@ -2,7 +2,7 @@ import { deadLetterOperations } from '@ordermill/contracts/library';
 import { pageOf, parseCursor } from '../http/paging.js';
 import type { RouteContext, Routes } from '../http/route-context.js';
 import type { DeadLetterActions } from './actions.js';
-import type { DeadLetter } from './dead-letters.js';
+import { causeFieldOf, type DeadLetter } from './dead-letters.js';
 import type { RedriveJobs } from './redrive-jobs.js';
 
 export const deadLetterRoutes = ({ mount }: RouteContext, actions: DeadLetterActions, jobs: RedriveJobs): Routes =>
@@ -40,6 +40,7 @@ const letterResponse = (letter: DeadLetter) => {
   const text = orUndefined(() => utf8.decode(body));
   return {
     ...letter,
+    ...causeFieldOf(letter),
     body: text ?? Buffer.from(body).toString('base64'),
     bodyEncoding: text === undefined ? 'base64' : 'utf8',
     event: (text === undefined ? undefined : orUndefined(() => JSON.parse(text) as unknown)) ?? null,

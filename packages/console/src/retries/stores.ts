@@ -24,7 +24,7 @@ export interface RetryStore {
  */
 const onRabbitMq = (handledMessages: string): RetryStore => ({
   rows: `select source, id as event_id, event_type as type, null::text as subject, null::text as error, deliveries, first_failed_at,
-           due_at as due, latest_due_at as indexed_due, age(xmin) as row_age
+           due_at as due, latest_due_at as indexed_due, age(xmin) as row_age, false as is_running
          from eventing.retries retry
          where service = $1 and kind <> 'dead letter'
            and not exists (select from ${handledMessages} where source = retry.source and id = retry.id and service = $1 offset 0)
@@ -37,7 +37,7 @@ const onRabbitMq = (handledMessages: string): RetryStore => ({
 /** A job that was postponed has no error. */
 const inJobs: RetryStore = {
   rows: `select null::text as source, event_id, type, subject, error, rounds as deliveries, first_failed_at,
-           due, due as indexed_due, age(xmin) as row_age, id
+           due, due as indexed_due, age(xmin) as row_age, claim is not null as is_running, id
          from eventing.jobs
          where consumer = $1 and key is null and error is not null and due < 'infinity'`,
   order: ['indexed_due', 'id'],
@@ -46,7 +46,7 @@ const inJobs: RetryStore = {
 /** Only the first event of an ordered subject is retried. Once it is a dead letter, the subject is never due. */
 const inOrderedSubjects: RetryStore = {
   rows: `select null::text as source, event_id, type, subject, error, rounds as deliveries, first_failed_at,
-           due, due as indexed_due, age(held.xmin) as row_age, id
+           due, due as indexed_due, age(held.xmin) as row_age, claim is not null as is_running, id
          from eventing.held_subjects held, lateral (
            select event_id, type from eventing.held_events where subject_id = held.id and position = held.head offset 0) first_event
          where consumer = $1 and error is not null and due < 'infinity'`,

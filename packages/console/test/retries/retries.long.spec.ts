@@ -6,6 +6,7 @@ import { type ConsumerOptions, type createEventing, RetryAfter } from '@ordermil
 import { fromPg } from '@ordermill/eventing/pg';
 import { until, unpackRelease } from '@ordermill/testbed';
 import { expect } from 'chai';
+import { RabbitMqBroker } from '../../src/rabbitmq/broker.js';
 import type { TestConsole } from '../support/console.js';
 import { privateRabbitmq } from '../support/rabbitmq.js';
 import { openTeam, type Service, type Team } from '../support/team.js';
@@ -91,6 +92,68 @@ describe('Waiting retries', () => {
       const [warning] = await readWarnings();
       expect(warning).to.include({ service: 'billing.mail', severity: 'warning' });
       expect(warning?.message).to.include('3 events').and.include('"Error: no address for A-2 in attempt 2"');
+    });
+
+  for (const [name, broker] of [
+    ['on RabbitMQ', () => rabbitmqUrl],
+    ['in PostgreSQL', () => 'postgres'],
+    ['without a broker', () => null],
+  ] as const)
+    it(`${name} show the innermost cause, as dead letters do, while programs get the error alone`, async () => {
+      const fetchLabel = () => {
+        throw new TypeError('fetch failed', { cause: new AggregateError([new Error('connect ECONNREFUSED')]) });
+      };
+      eventing = await team.start((service) => {
+        service.consumer('mail', { retry: { attempts: 1, delays: [hourMs] } }).on('invoice.sent', fetchLabel);
+        service.consumer('labels', { retry: { attempts: 1, delays: [] } }).on('invoice.sent', fetchLabel);
+        service.consumer('jobs', { retry: { attempts: 1, delays: [hourMs] }, trackJobs: true }).on('invoice.sent', fetchLabel);
+      }, broker());
+      ops = await team.open(broker() === rabbitmqUrl ? { broker: new RabbitMqBroker([rabbitmqUrl], team.namespace) } : {});
+      await publish('A-1');
+
+      const errorWithCause = 'TypeError: fetch failed\n(caused by Error: connect ECONNREFUSED)';
+      const retries = await ops.list<RetryResponse>('/retries', (all) => all.filter(({ error }) => error).length === 2);
+      expect(retries.map(({ error }) => error)).to.deep.equal([errorWithCause, errorWithCause]);
+      for (const path of ['/dead-letters', '/dead-letters/groups']) {
+        const [letter] = await ops.list<object>(path, (all) => all.length === 1);
+        expect(letter).to.include({ error: 'TypeError: fetch failed', errorWithCause });
+      }
+      const job = await eventing.getJob({ consumer: 'jobs', eventId: retries[0]?.eventId ?? '' });
+      expect(job).to.include({ state: 'waiting', error: 'fetch failed' });
+    });
+
+  for (const [name, broker, options] of [
+    ['on RabbitMQ', () => rabbitmqUrl, {}],
+    ['in PostgreSQL', () => 'postgres', {}],
+    ['of an ordered consumer', () => 'postgres', { ordered: true }],
+  ] as const)
+    it(`${name} that are overdue behind a backlog cause a warning only while the consumer keeps failing`, async () => {
+      await start(broker(), options);
+      await publish('A-1', 'A-2', 'A-3');
+      await untilWaiting(3);
+      await eventing.stop();
+      /** Makes a retry's last failure that long ago, with the first delay. */
+      const failAgo = async (subject: string, ago: string): Promise<void> => {
+        const times = `first_failed_at = now() - interval '10 minutes'`;
+        for (const table of ['jobs', 'held_subjects'])
+          await team.pool.query(
+            `update eventing.${table} set ${times}, rounds = 1, due = now() - $2::interval where subject = $1`,
+            [subject, ago],
+          );
+        await team.pool.query(
+          `update eventing.retries set ${times}, deliveries = 1, due_at = now() - $2::interval, latest_due_at = now() - $2::interval
+           where id in (select id from eventing.event_log where subject = $1)`,
+          [subject, ago],
+        );
+      };
+      await failAgo('A-1', '9 minutes');
+      await failAgo('A-2', '8 minutes');
+      // A-3 has failed only just now, so it does not count itself.
+      expect((await readWarnings())[0]?.message).to.include('2 events');
+      await failAgo('A-3', '10 seconds');
+      expect((await readWarnings())[0]?.message).to.include('3 events');
+      await failAgo('A-3', '3 minutes');
+      expect(await readWarnings()).to.deep.equal([]);
     });
 
   it('stay listed, but cause no warning, while they only wait for a paused consumer', async () => {

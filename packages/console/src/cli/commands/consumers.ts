@@ -7,9 +7,10 @@ import {
 } from '@ordermill/contracts/library';
 import type { Command } from 'commander';
 import { z } from 'zod';
+import { toErrorLine } from '../../error-line.js';
 import type { Session } from '../client.js';
 import { code, duration, type ServiceListOptions } from '../input.js';
-import { confirm, firstLine, printList, printResult, tableOf, timeText, warn, wholeNumber } from '../terminal.js';
+import { confirm, printList, printResult, tableOf, timeText, warn, wholeNumber } from '../terminal.js';
 
 export const addConsumerCommands = (program: Command, connect: () => Session): void => {
   const consumers = program
@@ -110,7 +111,7 @@ const listHeld = async (session: Session, { service, limit }: ServiceListOptions
     events,
     type,
     deadLetterId ?? (nextAttemptAt === null ? 'retry' : `retry at ${timeText(nextAttemptAt)}`),
-    firstLine(error),
+    toErrorLine(error),
   ]);
   printList(
     session,

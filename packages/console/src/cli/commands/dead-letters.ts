@@ -20,6 +20,7 @@ import {
 } from '@ordermill/contracts/library';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { z } from 'zod';
+import { toErrorLine } from '../../error-line.js';
 import { follow, type Session } from '../client.js';
 import { editedEvent, messageText } from '../edited-event.js';
 import { code, numberIn, type ServiceListOptions, time, trimmed } from '../input.js';
@@ -27,7 +28,6 @@ import {
   CommandFailure,
   confirm,
   count,
-  firstLine,
   numberText,
   printList,
   printResult,
@@ -142,13 +142,13 @@ const list = async (session: Session, { limit, ...conditions }: ListOptions): Pr
 export const letterTable = (letters: readonly DeadLetterSummaryResponse[]): readonly string[] =>
   tableOf(
     ['ID', 'FAILED AT', 'TYPE', 'REASON', 'TRIES', 'ERROR'],
-    letters.map(({ id, failedAt, type, reason, tries, error }) => [
+    letters.map(({ id, failedAt, type, reason, tries, error, errorWithCause }) => [
       id,
       timeText(failedAt),
       type,
       reason,
       tries,
-      firstLine(error),
+      toErrorLine(errorWithCause ?? error),
     ]),
   );
 
@@ -161,7 +161,7 @@ const listGroups = async (session: Session, conditions: DeadLetterConditions): P
     group.reason,
     timeText(group.firstFailedAt),
     timeText(group.lastFailedAt),
-    firstLine(group.error),
+    toErrorLine(group.errorWithCause ?? group.error),
   ]);
   const head = ['LETTERS', 'SERVICE', 'TYPE', 'REASON', 'FIRST FAILED', 'LAST FAILED', 'ERROR'];
   printList(session, groups, 'dead letters', tableOf(head, rows));
@@ -169,7 +169,7 @@ const listGroups = async (session: Session, conditions: DeadLetterConditions): P
 
 const show = async (session: Session, id: string): Promise<void> => {
   const letter = await session.client.call(operations.getDeadLetter, deadLetterResponse, { params: { id } });
-  const { event: _event, body: _body, bodyEncoding, stack, error, headers = {}, ...fields } = letter;
+  const { event: _event, body: _body, bodyEncoding, stack, error, errorWithCause: _cause, headers = {}, ...fields } = letter;
   printResult(session, letter, [
     ...Object.entries(fields).map(([name, value]) => `${`${name}:`.padEnd(15)}${value ?? '-'}`),
     ...Object.entries(headers).map(([name, value]) => `${'header:'.padEnd(15)}${name} = ${JSON.stringify(value)}`),

@@ -1,7 +1,8 @@
 import { type DeliveryResponse, journeyOperations, type JourneyResponse, journeyResponse } from '@ordermill/contracts/library';
 import type { Command } from 'commander';
+import { toErrorLine } from '../../error-line.js';
 import type { Session } from '../client.js';
-import { firstLine, numberOf, numberText, printResult, tableOf, timeText, warnUnavailable } from '../terminal.js';
+import { numberOf, numberText, printResult, tableOf, timeText, warnUnavailable } from '../terminal.js';
 import { actionTable, letterTable } from './dead-letters.js';
 import { retryTable } from './retries.js';
 import { timerTable } from './timers.js';
@@ -51,7 +52,7 @@ const journeyLines = (journey: JourneyResponse, withData: boolean): readonly str
     key,
   ]);
   const errors = operations.flatMap(({ at, letterId, eventType, error }) =>
-    error === undefined ? [] : [[timeText(at), letterId, eventType, firstLine(error)]],
+    error === undefined ? [] : [[timeText(at), letterId, eventType, toErrorLine(error)]],
   );
   return [
     titleOf(journey),

@@ -1,8 +1,9 @@
 import { retryOperations, retryPage, type RetryResponse } from '@ordermill/contracts/library';
 import type { Command } from 'commander';
+import { toErrorLine } from '../../error-line.js';
 import type { Session } from '../client.js';
 import { code, type ServiceListOptions } from '../input.js';
-import { firstLine, printList, tableOf, timeText, warn, wholeNumber } from '../terminal.js';
+import { printList, tableOf, timeText, warn, wholeNumber } from '../terminal.js';
 
 interface ListOptions extends ServiceListOptions {
   readonly consumer?: string;
@@ -36,6 +37,6 @@ export const retryTable = (retries: readonly RetryResponse[]): readonly string[]
       subject,
       deliveries,
       timeText(due),
-      error && firstLine(error),
+      error && toErrorLine(error),
     ]),
   );

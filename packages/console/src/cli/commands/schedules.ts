@@ -1,9 +1,10 @@
 import { controlOperations, scheduleList, type ScheduleResponse } from '@ordermill/contracts/library';
 import type { Command } from 'commander';
 import { z } from 'zod';
+import { toErrorLine } from '../../error-line.js';
 import type { Session } from '../client.js';
 import { code, trimmed } from '../input.js';
-import { firstLine, printList, printResult, tableOf, timeText } from '../terminal.js';
+import { printList, printResult, tableOf, timeText } from '../terminal.js';
 
 export const addScheduleCommands = (program: Command, connect: () => Session): void => {
   const schedules = program.command('schedules').description('List cron schedules, or run one now.');
@@ -36,7 +37,7 @@ const listSchedules = async (session: Session, query: { readonly service?: strin
     lastRunAt && timeText(lastRunAt),
     nextRunAt === null || dormant ? null : timeText(nextRunAt),
     stateOf({ dormant, running, paused }),
-    error && firstLine(error),
+    error && toErrorLine(error),
   ]);
   printList(
     session,

@@ -1,9 +1,10 @@
 import { controlOperations, systemOperations, timerPage, type TimerResponse } from '@ordermill/contracts/library';
 import type { Command } from 'commander';
 import { z } from 'zod';
+import { toErrorLine } from '../../error-line.js';
 import type { Session } from '../client.js';
 import { code, type ServiceListOptions } from '../input.js';
-import { confirm, firstLine, printList, printResult, tableOf, timeText, warn, wholeNumber } from '../terminal.js';
+import { confirm, printList, printResult, tableOf, timeText, warn, wholeNumber } from '../terminal.js';
 
 interface ListOptions extends ServiceListOptions {
   readonly failing?: true;
@@ -60,7 +61,7 @@ export const timerTable = (timers: readonly TimerResponse[]): readonly string[] 
       type,
       key,
       failures,
-      firstLine(error ?? ''),
+      toErrorLine(error ?? ''),
     ]),
   );
 

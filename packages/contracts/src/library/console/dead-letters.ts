@@ -102,6 +102,10 @@ const eventType = z
   .nullable()
   .meta({ examples: ['order.created'] });
 
+const errorWithCause = textLike('TypeError: fetch failed\n(caused by Error: connect ECONNREFUSED 10.0.0.7:443)')
+  .optional()
+  .meta({ description: 'The error with its innermost cause, if it has one. A group has that of its oldest dead letter.' });
+
 export const deadLetterSummary = z.object({
   id: letterId,
   service,
@@ -116,6 +120,7 @@ export const deadLetterSummary = z.object({
     .meta({ examples: ['01a1fcaa-8b52-7417-a60b-52b7150fb668'] }),
   reason: textLike('rejected'),
   error: textLike('DomainError: the payment is voided'),
+  errorWithCause,
   tries: z.int(),
   firstFailedAt: timestamp,
   failedAt: timestamp,
@@ -136,6 +141,7 @@ export const deadLetterGroup = z.object({
   type: eventType,
   reason: textLike('rejected'),
   error: textLike('DomainError: the payment is voided'),
+  errorWithCause,
   count: z.int(),
   firstFailedAt: timestamp,
   lastFailedAt: timestamp,

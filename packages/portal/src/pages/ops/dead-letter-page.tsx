@@ -57,7 +57,7 @@ const Details = ({ letter }: { readonly letter: DeadLetterResponse }) => {
       )}
       <Panel title="Error">
         <Text fw={600} style={{ overflowWrap: 'anywhere' }}>
-          {error || 'No error text'}
+          {letter.errorWithCause ?? (error || 'No error text')}
         </Text>
         <Text mt="xs">{letterReasons[reason]?.advice}</Text>
         {stack && (

@@ -141,7 +141,7 @@ const Cause = ({ group, filter, onAsk }: ListProps & { readonly group: DeadLette
             fw={600}
             lineClamp={3}
           >
-            {error || 'No error text'}
+            {group.errorWithCause ?? (error || 'No error text')}
           </Anchor>
           <Group gap="xs" fz="sm">
             <StatusBadge badge={reasonBadge(reason)} />
@@ -225,7 +225,7 @@ const LetterTable = ({ letters, selected, selection }: LetterTableProps) => (
         </Table.Tr>
       </Table.Thead>
       <Table.Tbody>
-        {letters.map(({ id, type, error, reason, service, subject, failedAt }) => (
+        {letters.map(({ id, type, error, errorWithCause = error, reason, service, subject, failedAt }) => (
           <Table.Tr key={id}>
             <Table.Td>
               <Checkbox
@@ -238,8 +238,8 @@ const LetterTable = ({ letters, selected, selection }: LetterTableProps) => (
               <Anchor component={Link} to={letterAddress(id)} fw={600} size="sm" truncate display="block">
                 {type ?? 'Message'}
               </Anchor>
-              <Text size="sm" c="dimmed" truncate title={error}>
-                {error || reasonBadge(reason).text}
+              <Text size="sm" c="dimmed" truncate title={errorWithCause}>
+                {errorWithCause || reasonBadge(reason).text}
               </Text>
             </Table.Td>
             <Table.Td visibleFrom="sm">{serviceTitle(service)}</Table.Td>

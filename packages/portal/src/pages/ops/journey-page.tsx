@@ -131,9 +131,9 @@ const Summary = ({ journey: { orderId, order, correlationId } }: { readonly jour
 /** Dead letters, retries and timers: why the subject may not go on. */
 const Waiting = ({ journey: { deadLetters, retries = [], timers, firedTimers = [] } }: { readonly journey: JourneyResponse }) => (
   <>
-    {deadLetters.map(({ id, type, service, error }) => (
+    {deadLetters.map(({ id, type, service, error, errorWithCause }) => (
       <Notice key={id} color="red" title={`The ${namedServices(service)} could not handle ${type ?? 'a message'}`}>
-        {error} <TextLink to={letterAddress(id)}>Open dead letter</TextLink>
+        {errorWithCause ?? error} <TextLink to={letterAddress(id)}>Open dead letter</TextLink>
       </Notice>
     ))}
     {retries.map(({ consumer, eventId, type, due, error }) => (
