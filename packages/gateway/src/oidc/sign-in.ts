@@ -8,7 +8,7 @@ import type { BeginSession, SignInMethod } from '../sessions/sign-in.js';
 import type { AccessSettings } from '../settings.js';
 import { GrantUsedUp, ProviderRefusal } from './failures.js';
 import { type Checks, Provider } from './provider.js';
-import { hasAudience, readUser, TokenRefresher } from './tokens.js';
+import { audiencesOf, readUser, TokenRefresher } from './tokens.js';
 
 interface OpenIdSignInOptions {
   readonly issuer: string;
@@ -129,7 +129,10 @@ export const openIdSignIn = (options: OpenIdSignInOptions): SignInMethod => {
       if (tokens.refresh) await revoke(tokens.refresh);
       if (!tokens.id) return undefined;
       // The URL stays in the browser's history, so it must not contain a token that services accept.
-      return provider.endSessionUrl(hasAudience(tokens.id, audience) ? undefined : tokens.id);
+      // A service in its own process may use any audience of the token that it gets.
+      const accepted = [audience, ...audiencesOf(tokens.passed)];
+      const isAccepted = audiencesOf(tokens.id).some((each) => accepted.includes(each));
+      return provider.endSessionUrl(isAccepted ? undefined : tokens.id);
     },
   };
 };

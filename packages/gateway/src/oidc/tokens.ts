@@ -39,11 +39,11 @@ const nameIn = (claims: Readonly<Record<string, unknown>> = {}): string | undefi
     .find((value): value is string => typeof value === 'string' && value !== '')
     ?.slice(0, maxNameLength);
 
-/** Only reads the claim, because the ID token of a session was verified when it arrived. */
-export const hasAudience = (idToken: string, audience: string): boolean => {
-  const [, payload = ''] = idToken.split('.');
+/** Only reads the claim, because the tokens of a session were verified when they arrived. */
+export const audiencesOf = (token: string): readonly string[] => {
+  const [, payload = ''] = token.split('.');
   const { aud } = JSON.parse(Buffer.from(payload, 'base64url').toString()) as { readonly aud: string | readonly string[] };
-  return [aud].flat().includes(audience);
+  return [aud].flat();
 };
 
 // A token is refreshed this long before it expires. One gateway claims the refresh, for at most `claimMs`.

@@ -153,6 +153,14 @@ describe('Sign-in at an OpenID provider', () => {
       expect([...new URL(redirect).searchParams.keys()]).to.have.members(['client_id', 'post_logout_redirect_uri', 'logout_uri']);
     });
 
+  it('gives the browser no token at sign-out if services may have the client ID as their audience, unlike the gateway', async () => {
+    const started = await start();
+    started.provider.accessTokens.otherAudience = 'portal';
+    expect(await signIn(started, 'root')).to.equal('/orders?x=1');
+    const { redirect } = (await (await started.browser.post('/auth/sign-out')).json()) as { redirect: string };
+    expect([...new URL(redirect).searchParams.keys()]).to.have.members(['client_id', 'post_logout_redirect_uri', 'logout_uri']);
+  });
+
   it('ends at sign-out even if the provider is unreachable', async () => {
     const started = await start();
     await signIn(started);

@@ -17,7 +17,7 @@ export const startProvider = async (publicUrl: string) => {
   endAfterTest(close);
   const issuer = urlOf(server);
   const roles: Record<string, string[]> = { root: ['admin'], packer: ['depot'] };
-  const accessTokens = { audience: 'shop' };
+  const accessTokens: { audience: string; otherAudience?: string } = { audience: 'shop' };
   const provider = new Provider(issuer, {
     clients: [
       {
@@ -33,6 +33,14 @@ export const startProvider = async (publicUrl: string) => {
     rotateRefreshToken: true,
     findAccount: (_ctx, id) => ({ accountId: id, claims: () => ({ sub: id, name: `Name of ${id}` }) }),
     extraTokenClaims: (_ctx, token) => ({ roles: 'accountId' in token ? roles[token.accountId] : undefined }),
+    formats: {
+      customizers: {
+        jwt: (_ctx, _token, jwt) => {
+          const { audience, otherAudience } = accessTokens;
+          if (otherAudience !== undefined) jwt.payload['aud'] = [audience, otherAudience];
+        },
+      },
+    },
     conformIdTokenClaims: false,
     issueRefreshToken: () => Promise.resolve(true),
     features: {
@@ -41,7 +49,12 @@ export const startProvider = async (publicUrl: string) => {
         enabled: true,
         defaultResource: () => 'urn:shop',
         useGrantedResource: () => true,
-        getResourceServerInfo: () => ({ scope: '', ...accessTokens, accessTokenFormat: 'jwt', accessTokenTTL: 600 }),
+        getResourceServerInfo: () => ({
+          scope: '',
+          audience: accessTokens.audience,
+          accessTokenFormat: 'jwt',
+          accessTokenTTL: 600,
+        }),
       },
     },
   });
