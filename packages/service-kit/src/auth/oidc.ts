@@ -126,8 +126,9 @@ export const rolesIn = (claims: Claims, path: string, adminRole: string, warehou
 
 /** Undefined if the token does not say. Some providers, such as Amazon Cognito, can send the claim as a string. */
 const isEmailVerified = ({ email_verified: claim }: Claims): boolean | undefined => {
-  if (claim === true || claim === 'true') return true;
-  return claim === false || claim === 'false' ? false : undefined;
+  const value = typeof claim === 'string' ? claim.toLowerCase() : claim;
+  if (value === true || value === 'true') return true;
+  return value === false || value === 'false' ? false : undefined;
 };
 
 const isListed = (role: string, path: string, list: string): boolean => {

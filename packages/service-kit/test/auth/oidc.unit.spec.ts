@@ -39,7 +39,7 @@ describe('OidcAuthenticator', () => {
     const read = async (verified: unknown) =>
       authenticator.authenticate(await provider.sign({ ...claims, email_verified: verified }));
     for (const verified of [true, 'true']) expect(await read(verified)).to.include(claims);
-    for (const verified of [false, 'false'])
+    for (const verified of [false, 'false', 'False'])
       expect(await read(verified))
         .to.include({ name: 'Ann' })
         .and.not.have.property('email');
@@ -221,7 +221,7 @@ describe('rolesIn', () => {
   it('accepts a verified e-mail address as a role', () => {
     const email = 'ann@example.org';
     const rolesWith = (verified: unknown) => rolesIn({ email, email_verified: verified }, 'email', email);
-    for (const verified of [true, 'true']) expect(rolesWith(verified)).to.deep.equal(['admin']);
+    for (const verified of [true, 'true', 'True']) expect(rolesWith(verified)).to.deep.equal(['admin']);
     for (const verified of [false, 'false', 'yes', 1, ['true']]) expect(rolesWith(verified)).to.deep.equal([]);
     expect(rolesIn({ email }, 'email', email)).to.deep.equal([]);
   });
