@@ -130,8 +130,8 @@ export const openIdSignIn = (options: OpenIdSignInOptions): SignInMethod => {
       if (!tokens.id) return undefined;
       // The URL stays in the browser's history, so it must not contain a token that services accept.
       // A service in its own process may use any audience of the token that it gets.
-      const accepted = [audience, ...audiencesOf(tokens.passed)];
-      const isAccepted = audiencesOf(tokens.id).some((each) => accepted.includes(each));
+      const accepted = new Set([audience, ...audiencesOf(tokens.passed)]);
+      const isAccepted = audiencesOf(tokens.id).some((each) => accepted.has(each));
       return provider.endSessionUrl(isAccepted ? undefined : tokens.id);
     },
   };
