@@ -55,7 +55,8 @@ describe('Database, when a statement takes longer than the deadline', () => {
     });
 
   it('lets a migration and a query of the user finish', async () => {
-    lateText = '"migrations"';
+    await database.revert();
+    lateText = 'add column origin';
     await database.migrate();
     expect(lateText).to.equal(undefined);
     lateText = 'notes';
