@@ -395,7 +395,6 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
    * Migrates the schema, and then starts to publish events, handle events and fire timers. Resolves once the service's queues are bound, so that
    * it misses no later event. If the broker is unavailable, it resolves after 10 seconds and keeps trying to connect in the background.
    *
-   * @remarks
    * Without a database, it rejects and leaves nothing running, so you can call it again. A migration has no time limit, and a long
    * wait for another process's migration is reported to `onError`. If you call `stop` meanwhile, `start` resolves with `ready: false`,
    * and the migration is done or undone as a whole.
