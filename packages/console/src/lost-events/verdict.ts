@@ -59,8 +59,8 @@ export const judge = (entry: Entry, sighting: Sighting, situation: Situation): E
 
   // `status` warns of a suspect whose `overdueChecks` have reached this limit.
   const overdueChecks = Math.min((entry.overdueChecks ?? 0) + 1, checksUntilWarning);
-  // A doubt only interrupts the count, because instances that come and go would otherwise put off the alarm for ever. The last two checks
-  // must still follow each other.
+  // An inconclusive check keeps the count, because instances that come and go would otherwise postpone the alarm for ever. But two
+  // consecutive checks must then find the event gone.
   if (verdict !== 'gone') return { ...entry, checks: Math.min(entry.checks, checksUntilLost - 2), overdueChecks, doubt: verdict };
 
   const checks = entry.checks + 1;

@@ -17,7 +17,7 @@ const limits = { visitedCauses: 100, keptCauses: 6, ownStackLength: 2_500, cause
 
 export const describeError = (value: unknown): Description => {
   const error = headlineOf(value);
-  const stack = isReadableError(value) ? readText(value, 'stack') : '';
+  const stack = isErrorSafely(value) ? readText(value, 'stack') : '';
   const causes = findCauses(value).map(describeCause).filter(Boolean);
   if (causes.length === 0) return { error, stack };
   // Leave out the middle of a long list, because the last cause is the one that says why.
@@ -38,7 +38,7 @@ export const rootCauseOf = ({ error, stack }: Description): string | undefined =
 export const toText = (value: unknown): string => orElse(() => String(value), undefined) ?? headlineOf(value);
 
 /** The message of an error, without its name. Any other value is converted to text. */
-export const toMessage = (value: unknown): string => (isReadableError(value) ? readText(value, 'message') : toText(value));
+export const toMessage = (value: unknown): string => (isErrorSafely(value) ? readText(value, 'message') : toText(value));
 
 /** The properties at which the library looks to decide what a failure means. */
 const inspectedKeys = ['code', 'originalCode', 'permanent', 'cause', 'driverError', 'driverAdapterError', 'meta'];
@@ -81,7 +81,7 @@ const readText = (value: unknown, key: string): string => {
   return typeof text === 'string' || typeof text === 'number' ? `${text}` : '';
 };
 
-const isReadableError = (value: unknown): boolean => orElse(() => isError(value), false);
+const isErrorSafely = (value: unknown): boolean => orElse(() => isError(value), false);
 
 const headlineOf = (value: unknown): string => {
   if (typeof value === 'string') return value;

@@ -129,7 +129,7 @@ export const openIdSignIn = (options: OpenIdSignInOptions): SignInMethod => {
       if (tokens.refresh) await revoke(tokens.refresh);
       if (!tokens.id) return undefined;
       // The URL stays in the browser's history, so it must not contain a token that services accept.
-      // A service in its own process may use any audience of the token that it gets.
+      // A separately deployed service may accept any audience of the token that the gateway passes to it.
       const accepted = new Set([audience, ...audiencesOf(tokens.passed)]);
       const isAccepted = audiencesOf(tokens.id).some((each) => accepted.has(each));
       return provider.endSessionUrl(isAccepted ? undefined : tokens.id);
