@@ -94,7 +94,6 @@ const onPool = <Tx extends Database<Tx>>(db: Database<Tx>, pool: Pool): Connecti
     try {
       return await use(copy(sessionOf(db), { client }) as Session & Database<Tx>, session);
     } finally {
-      session.leave();
       client.release(!session.isUsable);
     }
   };
@@ -112,7 +111,7 @@ const onPool = <Tx extends Database<Tx>>(db: Database<Tx>, pool: Pool): Connecti
             transactions.delete(tx);
           }
         };
-        return session.transact((begun) => single.transaction(begun), inTransaction);
+        return session.transact((begun) => single.transaction(begun), inTransaction).finally(() => session.leave());
       }),
   };
 };

@@ -53,7 +53,6 @@ const withSession = async <Result>(knex: Knex, use: (session: PgSession) => Prom
   try {
     return await use(session);
   } finally {
-    session.leave();
     // The pool of Knex replaces a connection that has this property.
     if (!session.isUsable) Object.assign(connection, { __knex__disposed: session.lost ?? 'closed after a failure' });
     await client.releaseConnection(connection);
@@ -85,6 +84,8 @@ const transact = async <Result>(
   } finally {
     // Not earlier, because `abandon` must still find the connection while its COMMIT waits for an answer.
     if (begunTx) transactions.delete(begunTx);
+    // A test may pass its own transaction as `knex`, which stays open.
+    if (!knex.isTransaction) session.leave();
   }
 };
 

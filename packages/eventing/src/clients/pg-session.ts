@@ -173,7 +173,7 @@ export class PgSession {
     if (hasBeginFailed) this.close();
   }
 
-  /** Call this before the connection returns to its pool. If a transaction is still open, it closes the connection, because the next user would commit it. */
+  /** Call this after a transaction of eventing. If that is still open, it closes the connection, because the pool's next user would commit it. */
   leave(): void {
     if (this.isUsable && (this.status === 'T' || this.status === 'E')) this.close();
   }

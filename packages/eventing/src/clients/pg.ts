@@ -19,7 +19,6 @@ export const fromPg = (pool: Pool): DatabaseClient<PoolClient> => {
       try {
         return await session.run(statement.timeoutMs, () => sendAlone(client, statement));
       } finally {
-        session.leave();
         client.release(!session.isUsable);
       }
     },

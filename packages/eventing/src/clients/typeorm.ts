@@ -23,19 +23,17 @@ export const fromTypeOrm = (dataSource: DataSource): DatabaseClient<EntityManage
     listenForErrors((dataSource.driver as { readonly master?: Pool }).master);
     const runner = dataSource.createQueryRunner() as Runner;
     const release = runner.release.bind(runner);
-    let session: PgSession | undefined;
     try {
-      session = PgSession.take((await runner.connect().catch(throwUnconnected)) as object);
-      return await use(runner, session);
+      return await use(runner, PgSession.take((await runner.connect().catch(throwUnconnected)) as object));
     } finally {
-      session?.leave();
       await release();
     }
   };
   return {
     query: ({ text, values = [], timeoutMs }) =>
       withRunner((runner, session) => session.run(timeoutMs, () => runner.query(text, [...values]))),
-    transaction: (work) => withRunner((runner, session) => new Transaction(dataSource, runner, session).run(work)),
+    transaction: (work) =>
+      withRunner((runner, session) => new Transaction(dataSource, runner, session).run(work).finally(() => session.leave())),
     queryIn: async (tx: EntityManager | undefined, { text, values = [] }) => {
       const own = tx && transactions.get(tx);
       if (own) return own.query(text, [...values]);

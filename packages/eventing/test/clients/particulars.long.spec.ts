@@ -31,7 +31,29 @@ describe('the transaction of a handler', () => {
   beforeEach(() => pool.query('truncate note'));
   after(() => pool.end());
 
+  it('nests in a Knex transaction that a test has passed in place of the instance', async () => {
+    const knex = createKnex({ client: 'pg', connection: url.href });
+    const outer = await knex.transaction();
+    try {
+      const database = fromKnex(outer);
+      await database.query({ text: insert(1) });
+      await database.transaction((tx) => database.queryIn(tx, { text: insert(2) }));
+      await outer.commit();
+    } finally {
+      await Promise.allSettled([outer.rollback()]);
+      await knex.destroy();
+    }
+    expect(await notes()).to.deep.equal([1, 2]);
+  });
+
   describe('with pg', () => {
+    it('does not undo a statement that has succeeded on a connection that the program left in a transaction', async () => {
+      await pool.query('begin');
+      await fromPg(pool).query({ text: insert(1) });
+      await pool.query('commit');
+      expect(await notes()).to.deep.equal([1]);
+    });
+
     it('is a client on which other libraries work', async () => {
       const database = fromPg(pool);
       await handle(database, async (tx) => {
