@@ -58,7 +58,8 @@ const areListed = async (
   try {
     const rows = await database.query<{ name: string }>({ text: `select name from ${pg.escapeIdentifier(table)}` });
     const listed = new Set(rows.map(({ name }) => name));
-    return migrations.every((migration) => listed.has(migration.name ?? migration.constructor.name));
+    // Each name counts once, so that a copied migration with the same name reaches TypeORM, which refuses it.
+    return migrations.every((migration) => listed.delete(migration.name ?? migration.constructor.name));
   } catch (error) {
     if (codeOf(error) === missingTable) return false;
     throw error;

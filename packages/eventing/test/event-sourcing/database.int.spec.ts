@@ -34,6 +34,24 @@ describe('Database', () => {
     await database.close();
   });
 
+  it('refuses a new migration that has the name of one that has run', async () => {
+    class Notes1765000000000 implements MigrationInterface {
+      up = (): Promise<void> => Promise.resolve();
+      down = this.up;
+    }
+    class Copy extends Notes1765000000000 {
+      readonly name = Notes1765000000000.name;
+    }
+    const options = { url: testServerUrl(), name: `test_${randomUUID().replaceAll('-', '')}`, entities: [] };
+    const first = await Database.open({ ...options, migrations: [Notes1765000000000] });
+    await first.migrate();
+    await first.close();
+    const second = await Database.open({ ...options, migrations: [Notes1765000000000, Copy] });
+    const failure: unknown = await second.migrate().catch((error: unknown) => error);
+    await second.close();
+    expect(String(failure)).to.include('Duplicate migrations: Notes1765000000000');
+  });
+
   it('answers a prepared statement after a migration has changed the type of its result', async () => {
     const name = `test_${randomUUID().replaceAll('-', '')}`;
     const database = await Database.open({ url: testServerUrl(), name, entities: [], migrations: [], poolSize: 1 });
