@@ -178,7 +178,7 @@ export const listenOf = <Tx>({ listen, database }: EventingOptions<Tx, EventSche
 /** Migrates or restores the schema if that is allowed. Rejects when it is behind or damaged. */
 export const prepareSchema = async <Tx>(
   { options, reports }: Pick<Setup<Tx>, 'options' | 'reports'>,
-  signal: AbortSignal = new AbortController().signal,
+  signal: AbortSignal,
 ): Promise<void> => {
   const database = withDeadlines({ query: (statement) => unlessAborted(signal, () => options.database.query(statement)) });
   const onWait = (): void => reports.onError(new Error('Waiting for another process, which is migrating the schema eventing'));

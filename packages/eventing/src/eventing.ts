@@ -381,7 +381,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
 
   /**
    * Migrates the schema as `start` does, so that you can call `publish` and `schedule` before `start`. With `migrate: false`, it
-   * only checks the schema.
+   * only checks the schema. If you call `stop` meanwhile, it rejects with an `AbortError`.
    *
    * @example
    * await eventing.prepare();
@@ -395,9 +395,9 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
    * Migrates the schema, and then starts to publish events, handle events and fire timers. Resolves once the service's queues are bound, so that
    * it misses no later event. If the broker is unavailable, it resolves after 10 seconds and keeps trying to connect in the background.
    *
-   * Without a database, it rejects and leaves nothing running, so you can call it again. A migration has no time limit, and a long
-   * wait for another process's migration is reported to `onError`. If you call `stop` meanwhile, `start` resolves with `ready: false`,
-   * and the migration is done or undone as a whole.
+   * Without a database, it rejects and leaves nothing running, so you can call it again. Only your client limits a migration's time,
+   * as Prisma does with `transactionOptions.timeout`. A long wait for another process's migration is reported to `onError`. If you call
+   * `stop` meanwhile, `start` resolves with `ready: false`, and the migration is done or undone as a whole.
    *
    * @example
    * const { problems } = await eventing.start();

@@ -50,8 +50,9 @@ export class Lifecycle<Tx> {
   /** Counts the calls of `stop`, so that a `start` that is waiting for one `stop` notices another and gives up. */
   stops = 0;
   private readonly listeners: ((written: Written) => void)[] = [];
-  /** Each start has its own, which `stop` aborts. */
+  /** `stop` aborts it, and replaces it for later calls of `prepare` and `start`. */
   private stopping = new AbortController();
+  private prepared: Promise<unknown> | undefined;
   /** Set while a start has finished and `stop` has not been called. */
   private started: Running | undefined;
   private local: LocalBus | undefined;
@@ -70,7 +71,10 @@ export class Lifecycle<Tx> {
   }
 
   prepare(): Promise<void> {
-    return prepareSchema(this.setup);
+    // Each call gets a signal of its own, because Node.js 20 warns of more than ten listeners on one.
+    const preparing = prepareSchema(this.setup, AbortSignal.any([this.stopping.signal]));
+    this.prepared = Promise.allSettled([preparing]);
+    return preparing;
   }
 
   async start(): Promise<EventingStatus> {
@@ -90,10 +94,11 @@ export class Lifecycle<Tx> {
 
   async stop(timeoutMs: number): Promise<void> {
     this.stopping.abort();
+    this.stopping = new AbortController();
     this.started = undefined;
     this.stops += 1;
     const stop = async (): Promise<void> => {
-      const running = await this.running?.catch(() => undefined);
+      const [running] = await Promise.all([this.running?.catch(() => undefined), this.prepared]);
       this.running = undefined;
       this.clock.leave();
       if (running) await shutDown(running, timeoutMs, this.setup.reports.onError);
@@ -138,7 +143,6 @@ export class Lifecycle<Tx> {
 
   private async run(): Promise<Running | undefined> {
     const { options, consumers, reports } = this.setup;
-    this.stopping = new AbortController();
     const { signal } = this.stopping;
     this.listeners.length = 0;
     const hasEmptyBroker = 'broker' in options && !options.broker;

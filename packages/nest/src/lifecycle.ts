@@ -8,6 +8,9 @@ import { addHandlers } from './handlers.js';
  * Starts the service after all other modules and stops it before them, so that handlers never use a provider that is not ready or already closed.
  */
 export class Lifecycle implements OnModuleInit, OnApplicationBootstrap, OnModuleDestroy {
+  /** Nest goes on starting an HTTP application that is shut down during its start. */
+  private isDestroyed = false;
+
   constructor(
     private readonly eventing: Eventing<unknown>,
     private readonly modules: ModulesContainer,
@@ -29,10 +32,11 @@ export class Lifecycle implements OnModuleInit, OnApplicationBootstrap, OnModule
   }
 
   async onApplicationBootstrap(): Promise<void> {
-    await this.eventing.start();
+    if (!this.isDestroyed) await this.eventing.start();
   }
 
   async onModuleDestroy(): Promise<void> {
+    this.isDestroyed = true;
     await this.eventing.stop({ timeoutMs: this.stopTimeoutMs });
   }
 }

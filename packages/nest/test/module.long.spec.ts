@@ -1,4 +1,5 @@
 import { Global, Inject, Injectable, Module } from '@nestjs/common';
+import { Test } from '@nestjs/testing';
 import { type BatchContext, type CloudEvent, Eventing, PermanentError } from '@ordermill/eventing';
 import { fromPg } from '@ordermill/eventing/pg';
 import { createEmptyDatabase } from '@ordermill/eventing/testing';
@@ -7,6 +8,7 @@ import { expect } from 'chai';
 import { once } from 'node:events';
 import pg from 'pg';
 import { Consumer, EventingHealthIndicator, EventingModule, Handle, Recurring } from '../src/index.js';
+import { Lifecycle } from '../src/lifecycle.js';
 import { Applications, eventingOf, failureOf, type Options } from './support.js';
 
 describe('EventingModule', () => {
@@ -92,6 +94,42 @@ describe('EventingModule', () => {
     const failure = await failureOf(apps.start({}, { database: fromPg(pool), migrate: false }));
     await pool.end();
     expect(failure).to.contain('Run: npx @ordermill/eventing migrate');
+  });
+
+  // An HTTP application does not wait for its start before it shuts down, but a testing module does. So these tests call the hooks.
+  const createLifecycle = async (options: Partial<Options>) => {
+    const app = await Test.createTestingModule({ imports: [EventingModule.forRoot(apps.options(options))] }).compile();
+    return { eventing: eventingOf(app), lifecycle: app.get(Lifecycle) };
+  };
+
+  it('ends a blocked migration when it is shut down, so that the pool can close', async () => {
+    const connectionString = await createEmptyDatabase();
+    const [pool, other] = [new pg.Pool({ connectionString }), new pg.Client({ connectionString })];
+    const countWaiting = async () =>
+      (await other.query('select from pg_locks where pg_backend_pid() = any(pg_blocking_pids(pid))')).rowCount;
+    await other.connect();
+    try {
+      await other.query('begin; create schema eventing');
+      const { lifecycle } = await createLifecycle({ database: fromPg(pool) });
+      const failure = failureOf(lifecycle.onModuleInit());
+      await until(countWaiting, (count) => count !== 0);
+      await lifecycle.onModuleDestroy();
+      await Promise.all([until(() => pool.totalCount === 0), pool.end()]);
+      await until(countWaiting, (count) => count === 0);
+      expect(await failure).to.contain('AbortError');
+    } finally {
+      await other.end();
+    }
+  });
+
+  it('does not start after it was shut down', async () => {
+    const { eventing, lifecycle } = await createLifecycle({});
+    await lifecycle.onModuleInit();
+    await lifecycle.onModuleDestroy();
+    await lifecycle.onApplicationBootstrap();
+    const { ready } = await eventing.status();
+    await eventing.stop();
+    expect(ready).to.equal(false);
   });
 
   it('refuses bad options, and a second import', async () => {
