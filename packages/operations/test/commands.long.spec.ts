@@ -42,10 +42,9 @@ describe('The commands that reach RabbitMQ', () => {
       '0',
     ];
     const address = await startProgram(mainOf('cli'), {}, args).says(/open on (http:\S+)\/ops/);
-    expect(await ordermill(`dead-letters list --url ${address} --namespace team-a`)).to.deep.equal({
-      code: 0,
-      output: 'No dead letters.\nordermill: No answer from order: the result is incomplete.\n',
-    });
+    const accepted = await ordermill(`dead-letters list --url ${address} --namespace team-a`);
+    expect(accepted.code).to.equal(1);
+    expect(accepted.output).to.include('the database cannot be reached').and.not.include('No dead letters');
     const refused = await ordermill(`dead-letters redrive --all --url ${address} --namespace team-b`);
     expect(refused.code).to.equal(1);
     expect(refused.output).to.include('serves the namespace team-a');

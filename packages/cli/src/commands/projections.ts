@@ -5,12 +5,12 @@ import {
   firstLine,
   follow,
   numberText,
+  printList,
   printResult,
   type Session,
   tableOf,
   timeText,
   warn,
-  warnUnavailable,
 } from '@ordermill/console/cli';
 import { projectionList, type ProjectionResponse, projectionResponse, systemOperations } from '@ordermill/contracts';
 import type { Command } from 'commander';
@@ -54,7 +54,6 @@ export const addProjectionCommands = (program: Command, connect: () => Session):
 
 const list = async (session: Session, query: ProjectionOptions): Promise<void> => {
   const projections = await session.client.call(systemOperations.listProjections, projectionList, { query });
-  warnUnavailable(session, projections.unavailable);
   const head = ['NAME', 'SERVICE', 'VIEW', 'LAST REBUILD', 'ENDED AT', 'EVENTS', 'TOTAL', 'PER SECOND', 'ERROR'];
   const rows = projections.data.map(({ name, service, view, rebuild: last }) => [
     name,
@@ -67,7 +66,7 @@ const list = async (session: Session, query: ProjectionOptions): Promise<void> =
     last?.eventsPerSecond ?? null,
     firstLine(last?.error ?? ''),
   ]);
-  printResult(session, projections, rows.length > 0 ? tableOf(head, rows) : ['No projections.']);
+  printList(session, projections, 'projections', tableOf(head, rows));
 };
 
 type Rebuild = NonNullable<ProjectionResponse['rebuild']>;

@@ -26,7 +26,7 @@ describe('ordermill projections', () => {
     const payment = { ...order(null), service: 'payment', name: 'payment', view: 'payments' };
     api.answerWith([200, { data: [order(rebuildOf('done', 4_000)), payment], unavailable: ['voucher'] }]);
     const { code, stdout, stderr } = await projections(['list']);
-    expect([code, stderr]).to.deep.equal([0, 'ordermill: No answer from voucher: the result is incomplete.\n']);
+    expect([code, stderr]).to.deep.equal([1, 'ordermill: No answer from voucher: the result is incomplete.\n']);
     expect(stdout.split('\n')).to.deep.equal([
       'NAME     SERVICE  VIEW      LAST REBUILD  ENDED AT              EVENTS  TOTAL  PER SECOND  ERROR',
       'order    order    orders    done          2026-11-21 08:00:09Z   4,000  4,000      12,345',

@@ -89,6 +89,7 @@ interface Page<Item> {
   readonly data: readonly Item[];
   readonly nextCursor: string | null;
   readonly unavailable?: readonly string[];
+  readonly reasons?: readonly string[] | undefined;
 }
 
 const milliseconds = { answer: 60_000, answerAfterInterrupt: 5_000, betweenPolls: 200, maxSilence: 60_000 };
@@ -129,7 +130,7 @@ export class Client {
     query: z.input<Query>,
     limit: number,
     params: Texts = {},
-  ): Promise<Required<Page<Item>>> {
+  ): Promise<Page<Item> & { readonly unavailable: readonly string[] }> {
     const largestPage = Number(operation.query?.shape.limit.meta()?.['maximum']);
     const data: Item[] = [];
     const unavailable = new Set<string>();
@@ -140,7 +141,7 @@ export class Client {
       data.push(...next.data);
       for (const service of next.unavailable ?? []) unavailable.add(service);
       if (next.nextCursor === null || data.length >= limit)
-        return { data, nextCursor: next.nextCursor, unavailable: [...unavailable] };
+        return { data, nextCursor: next.nextCursor, unavailable: [...unavailable], reasons: next.reasons };
       cursor = next.nextCursor;
     }
   }

@@ -19,6 +19,7 @@ export {
   firstLine,
   numberOf,
   numberText,
+  printList,
   printResult,
   ProgressBar,
   tableOf,

@@ -44,15 +44,29 @@ export const warnUnavailable = (terminal: Pick<Terminal, 'stderr'>, services: re
   if (services.length > 0) warn(terminal, `No answer from ${services.join(', ')}: the result is incomplete.`);
 };
 
-/** Prints a list of the API as a table, or that it is empty. */
+interface Unread {
+  readonly unavailable: readonly string[];
+  readonly reasons?: readonly string[] | undefined;
+}
+
+/** Fails a command whose result lacks the data of some services. Call it after printing what was read. */
+export const expectAllRead = ({ unavailable, reasons = [] }: Unread): void => {
+  if (unavailable.length > 0)
+    throw new CommandFailure([`No answer from ${unavailable.join(', ')}: the result is incomplete.`, ...reasons].join('\n'));
+};
+
+/** Prints a list of the API as a table, or that it is empty. Fails if the list is incomplete. */
 export const printList = (
   session: Terminal & { readonly json: boolean },
-  list: { readonly data: readonly unknown[]; readonly unavailable: readonly string[] },
+  list: Unread & { readonly data: readonly unknown[]; readonly nextCursor?: string | null },
   what: string,
   table: readonly string[],
+  noun = what,
 ): void => {
-  warnUnavailable(session, list.unavailable);
-  printResult(session, list, list.data.length > 0 ? table : [`No ${what}.`]);
+  const empty = list.unavailable.length > 0 ? [] : [`No ${what}.`];
+  printResult(session, list, list.data.length > 0 ? table : empty);
+  if (list.nextCursor) warn(session, `There are more ${noun}: raise --limit.`);
+  expectAllRead(list);
 };
 
 type Cell = string | number | null;

@@ -151,6 +151,17 @@ export class ServiceDatabase implements Queryable {
     return (await readInstances(this).catch(withoutTable)).filter(({ service }) => service === this.service);
   }
 
+  /** The consumers that must have queues if the broker is RabbitMQ. A new instance has 30 seconds to declare them. */
+  async consumersOnBroker(): Promise<readonly string[]> {
+    const rows = await this.queryOptional<{ consumer: string }>({
+      text: `select distinct key as consumer from eventing.instances, jsonb_each(consumers)
+             where service = $1 and transport in ('rabbitmq', 'own') and value <> '[]'
+               and seen_at > now() - interval '30 seconds' and started_at < now() - interval '30 seconds' order by key`,
+      values: [this.service],
+    });
+    return rows.map(({ consumer }) => consumer);
+  }
+
   close(): Promise<void> {
     return this.pool.close();
   }

@@ -9,7 +9,7 @@ import type {
   RedriveOneBody,
 } from '@ordermill/contracts/library';
 import { crashKeysOf, discardHeldEvent, forgetTries, retryHeldEvent } from '@ordermill/eventing/internal';
-import { DomainError } from '@ordermill/kernel';
+import { DomainError, isError } from '@ordermill/kernel';
 import { anyApplication, type Application } from '../application.js';
 import { findHeldLetter, findHoldingLetters } from '../consumers/held-events.js';
 import type { ServiceDatabase } from '../database/service-database.js';
@@ -57,20 +57,20 @@ export class DeadLetterActions {
   async list({ service, limit, ...conditions }: DeadLetterListQuery, after: Cursor | undefined) {
     const keepNewest = (all: readonly DeadLetterSummary[]): DeadLetterSummary[] => all.toSorted(newestFirst).slice(0, limit + 1);
     let letters: DeadLetterSummary[] = [];
-    const unavailable = await this.read(service, conditions, (letter) => {
+    const unread = await this.read(service, conditions, (letter) => {
       const isOnEarlierPage = after !== undefined && newestFirst({ failedAt: after.time, id: after.key }, letter) >= 0;
       if (isOnEarlierPage) return;
       letters.push(summaryOf(letter));
       // A queue can be very long, so the list is cut while it is being read.
       if (letters.length > 2 * limit + 100) letters = keepNewest(letters);
     });
-    return { letters: keepNewest(letters), unavailable };
+    return { letters: keepNewest(letters), ...unread };
   }
 
   /** Letters with the same cause, the largest group first. */
   async groups({ service, ...conditions }: DeadLetterConditions) {
     const groups = new Map<string, ReturnType<typeof newGroup>>();
-    const unavailable = await this.read(service, conditions, (letter) => {
+    const unread = await this.read(service, conditions, (letter) => {
       const key = JSON.stringify([letter.service, letter.type, letter.reason, causeOf(letter.error)]);
       const group = groups.get(key) ?? newGroup(letter);
       groups.set(key, group);
@@ -78,7 +78,7 @@ export class DeadLetterActions {
       if (letter.failedAt < group.firstFailedAt) group.firstFailedAt = letter.failedAt;
       if (letter.failedAt > group.lastFailedAt) group.lastFailedAt = letter.failedAt;
     });
-    return { data: [...groups.values()].toSorted((a, b) => b.count - a.count), unavailable };
+    return { data: [...groups.values()].toSorted((a, b) => b.count - a.count), ...unread };
   }
 
   /** A store that cannot be read matters only if no other store has the letter. */
@@ -165,7 +165,7 @@ export class DeadLetterActions {
   }
 
   /** Visits the matching letters of all services, or of one. Resolves with the consumers that could not be read, and rejects if nothing could. */
-  async read(service: string | undefined, conditions: Conditions, visit: (letter: DeadLetter) => void): Promise<string[]> {
+  async read(service: string | undefined, conditions: Conditions, visit: (letter: DeadLetter) => void) {
     const matches = buildMatcher(conditions);
     const owners = await selectOwners(this.options.databases, { service, consumer: conditions.consumer });
     const readStore = async (store: DeadLetters, consumer: string): Promise<ReadFailure | undefined> => {
@@ -184,7 +184,9 @@ export class DeadLetterActions {
     // This error tells the operator what to do, which a name in the list of unavailable consumers would not.
     const limited = failures.find(({ error }) => error instanceof DomainError && error.code === 'dead_letters_limited');
     if (limited) throw limited.error;
-    return [...new Set(failures.map(({ consumer }) => consumer))];
+    const unavailable = [...new Set(failures.map(({ consumer }) => consumer))];
+    const reasons = [...new Set(failures.map(({ error }) => (isError(error) ? error.message : String(error))))];
+    return { unavailable, ...(reasons.length > 0 && { reasons }) };
   }
 
   /** Acts on one consumer after the other, because the limit is for all consumers together. */

@@ -110,10 +110,10 @@ class Job {
   async recountFailedAgain(): Promise<void> {
     this.recountedAt = Date.now();
     let failedAgain = 0;
-    await this.actions.read(this.selection.service, {}, (letter) => {
+    const { unavailable } = await this.actions.read(this.selection.service, {}, (letter) => {
       if (this.hasFailedAgain(letter)) failedAgain += 1;
     });
-    this.state = { ...this.state, failedAgain };
+    if (unavailable.length === 0 || failedAgain > this.state.failedAgain) this.state = { ...this.state, failedAgain };
   }
 
   private async sendAll(): Promise<void> {

@@ -8,8 +8,8 @@ import type { RedriveJobs } from './redrive-jobs.js';
 export const deadLetterRoutes = ({ mount }: RouteContext, actions: DeadLetterActions, jobs: RedriveJobs): Routes =>
   mount(deadLetterOperations, {
     listDeadLetters: async ({ query }) => {
-      const { letters, unavailable } = await actions.list(query, parseCursor(query.cursor));
-      return { ...pageOf(letters, query.limit, ({ failedAt, id }) => ({ time: failedAt, key: id })), unavailable };
+      const { letters, ...unread } = await actions.list(query, parseCursor(query.cursor));
+      return { ...pageOf(letters, query.limit, ({ failedAt, id }) => ({ time: failedAt, key: id })), ...unread };
     },
     groupDeadLetters: ({ query }) => actions.groups(query),
     getDeadLetter: async ({ params }) => letterResponse(await actions.find(params.id)),

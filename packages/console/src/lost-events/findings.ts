@@ -7,15 +7,7 @@ import { findByName, readAll } from '../database/services.js';
 import { serviceOf } from '../dead-letters/dead-letters.js';
 import { listMissing } from './log-witnesses.js';
 import type { LossChecker } from './loss-checker.js';
-import {
-  checksUntilLost,
-  checksUntilWarning,
-  type Doubt,
-  type Entry,
-  isLost,
-  maxEntries,
-  type MissingEvents,
-} from './missing-events.js';
+import { checksUntilWarning, type Doubt, type Entry, isLost, maxEntries, type MissingEvents } from './missing-events.js';
 import type { MissingEventsStore } from './missing-events-store.js';
 
 /** What is wrong between one consumer and one publisher. */
@@ -65,7 +57,8 @@ const findingsIn = (
 
 export const listLostEvents = async (checker: LossChecker, query: LostEventQuery): Promise<LostEventList> => {
   const { findings, unavailable } = await readFindings(checker, query);
-  const list: LostEventList = { data: [], totals: [], logsBehind: [], unavailable: [...unavailable] };
+  const unchecked = findings.map(({ store }) => store.database.service).filter((service) => checker.isFailing(service));
+  const list: LostEventList = { data: [], totals: [], logsBehind: [], unavailable: [...new Set([...unavailable, ...unchecked])] };
   for (const finding of findings) {
     const names = { consumer: finding.store.consumer, publisher: finding.publisher.service };
     list.logsBehind.push(...finding.unlogged.slice(-1).map((eventId) => ({ ...names, eventId })));
@@ -112,7 +105,7 @@ export const readLossProblems = async (checker: LossChecker, database: ServiceDa
     problems.push(...explainDoubts(missing).map((reason) => describeUnchecked(store.consumer, reason)));
   }
   const failure = checker.failures.get(database.service);
-  if (failure && failure.checks >= checksUntilLost) problems.push(describeUnchecked(database.service, failure.reason));
+  if (failure && checker.isFailing(database.service)) problems.push(describeUnchecked(database.service, failure.reason));
   return problems;
 };
 

@@ -6,7 +6,7 @@ import { RabbitMqBroker } from '../rabbitmq/broker.js';
 import { Comparison } from './comparison.js';
 import { ConsumerView } from './consumer-view.js';
 import { checkWitnesses, listMissing, type PermanentLog, readPermanentLog } from './log-witnesses.js';
-import type { MissingEvents } from './missing-events.js';
+import { checksUntilLost, type MissingEvents } from './missing-events.js';
 import { MissingEventsStore } from './missing-events-store.js';
 import { type Publisher, reaches, readPublisher, readSubscription } from './subscription.js';
 
@@ -57,6 +57,11 @@ export class LossChecker {
       this.checking = undefined;
     });
     return this.checking;
+  }
+
+  /** Whether so many checks of a service have failed that a loss could have gone unnoticed. */
+  isFailing(service: string): boolean {
+    return (this.failures.get(service)?.checks ?? 0) >= checksUntilLost;
   }
 
   async storesOf(database: ServiceDatabase): Promise<readonly MissingEventsStore[]> {

@@ -6,6 +6,8 @@ export interface QueueStatus {
   /** Waiting messages. */
   readonly ready: number;
   readonly consumers: number;
+  /** The queue is missing or could not be counted, so its numbers mean nothing. */
+  readonly unknown?: boolean;
 }
 
 /** What operators can read and change of a bus. */
@@ -16,5 +18,6 @@ export interface Broker {
   queues(
     services: readonly string[],
     delays?: ReadonlyMap<string, readonly number[]>,
+    running?: readonly string[],
   ): Promise<ReadonlyMap<string, readonly QueueStatus[]>>;
 }

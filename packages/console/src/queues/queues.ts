@@ -46,8 +46,9 @@ export const readQueues = async (
   databases: readonly ServiceDatabase[],
 ): Promise<readonly QueueResponse[]> => {
   const { data, unavailable } = await listQueues(broker, databases);
-  if (unavailable.length === 0) return data;
-  throw noAnswerFrom(unavailable);
+  const unread = [...unavailable, ...data.filter(({ unknown }) => unknown).map(({ queue }) => queue)];
+  if (unread.length === 0) return data;
+  throw noAnswerFrom(unread);
 };
 
 const readService = async (database: ServiceDatabase) => {
@@ -92,6 +93,7 @@ const readBroker = async (broker: Broker, consumers: readonly Consumer[]): Retur
   const found = await broker.queues(
     consumers.map(({ name }) => name),
     retryDelays,
+    consumers.filter(({ stored }) => stored?.needsBrokerQueues).map(({ name }) => name),
   );
   const isListed = ({ queue, ready }: QueueStatus): boolean => ready > 0 || !earlierQueues.has(queue);
   return new Map([...found].map(([name, queues]) => [name, queues.filter(isListed)]));
@@ -101,7 +103,7 @@ const readBroker = async (broker: Broker, consumers: readonly Consumer[]): Retur
 const isUnusedDefault = ({ name, record, stored }: Consumer, all: readonly Consumer[]): boolean =>
   !record && !stored?.isFilledByPublishers && all.some((other) => other.name.startsWith(`${name}.`));
 
-const isInUse = ({ ready, consumers }: Queue): boolean => ready > 0 || consumers > 0;
+const isInUse = ({ ready, consumers, unknown = false }: Queue): boolean => ready > 0 || consumers > 0 || unknown;
 
 /** `onBroker` is undefined for a console without a broker. */
 const buildQueues = ({ name, stored }: Consumer, onBroker: readonly QueueStatus[] | undefined): readonly Queue[] => {

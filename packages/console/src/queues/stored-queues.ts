@@ -12,6 +12,7 @@ export interface StoredQueue extends Counts {
   readonly instances: number;
   /** The live instances that handle its events on RabbitMQ. */
   readonly instancesOnBroker: number;
+  readonly needsBrokerQueues: boolean;
   readonly isPaused: boolean;
 }
 
@@ -20,11 +21,12 @@ const noWork: Counts = { waiting: 0, retrying: 0, postponed: 0 };
 /** By consumer. The default consumer is always first, even if the service does not use it. */
 export const readStoredQueues = async (database: ServiceDatabase): Promise<ReadonlyMap<string, StoredQueue>> => {
   const recorded = (await database.consumers()).map(({ consumer }) => consumer);
-  const [deadLetters, filled, instances, pauses] = await Promise.all([
+  const [deadLetters, filled, instances, pauses, onBroker] = await Promise.all([
     countDeadLetters(database),
     readFilledQueues(database),
     database.instances(),
     database.pauses(),
+    database.consumersOnBroker(),
   ]);
   const names = [...new Set([database.service, ...recorded, ...filled, ...deadLetters.keys()])];
   const counts = (await database.hasJobs()) ? await countQueues(database, names) : await countInVersion3(database, recorded);
@@ -45,6 +47,7 @@ export const readStoredQueues = async (database: ServiceDatabase): Promise<Reado
     isFilledByPublishers: filled.includes(name),
     instances: countInstances(name),
     instancesOnBroker: onRabbitMq.filter(({ consumers }) => consumers[name]?.length).length,
+    needsBrokerQueues: onBroker.includes(name),
     isPaused: pauses.some(({ consumer }) => consumer === name),
   });
   return new Map(names.map((name) => [name, describe(name)]));

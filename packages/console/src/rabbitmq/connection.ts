@@ -69,7 +69,7 @@ export const lock = async (model: ChannelModel, name: string): Promise<boolean> 
     } catch (error) {
       if (hasReplyCode(error, replyCodes.accessRefused)) return false;
       if (!hasReplyCode(error, replyCodes.resourceLocked)) throw error;
-      if (performance.now() > deadline) throw busy(error);
+      if (performance.now() > deadline) throw busy(lockedMessage(name), error);
       await sleep(milliseconds.poll);
     }
   }
@@ -83,7 +83,16 @@ export const unavailable = (cause: unknown): DomainError =>
     { cause },
   );
 
-export const busy = (cause?: unknown): DomainError =>
-  new DomainError('conflict', 'dead_letters_busy', 'Another operator is reading these dead letters. Try again in a moment.', {
-    cause,
-  });
+export const busy = (
+  message = 'Another operator is reading these dead letters. Try again in a moment.',
+  cause?: unknown,
+): DomainError => new DomainError('conflict', 'dead_letters_busy', message, { cause });
+
+/** RabbitMQ 4.3 keeps an exclusive queue while its node is down, and no client may delete it. */
+const lockedMessage = (name: string): string =>
+  'These dead letters are locked, by another reader or by a RabbitMQ node that went down during a read. ' +
+  `Try again. If a node is down and the lock stays, run: rabbitmqctl delete_queue -p VHOST ${name}`;
+
+export const describeMissing = (queue: string): string =>
+  `RabbitMQ has no queue ${queue}, although its consumer is running. ` +
+  'Check that the console and the service use the same virtual host, and that every node has joined the cluster.';

@@ -1,5 +1,5 @@
 import { hasReplyCode, namesOf } from '@ordermill/eventing/internal';
-import { DomainError, isError } from '@ordermill/kernel';
+import { DomainError } from '@ordermill/kernel';
 import type { ConsumeMessage } from 'amqplib';
 import {
   ChosenLetters,
@@ -8,7 +8,7 @@ import {
   type LetterOutcome,
   type LetterSelection,
 } from '../dead-letters/dead-letters.js';
-import { unavailable } from './connection.js';
+import { describeMissing, replyCodes, unavailable } from './connection.js';
 import { sendCopies } from './copies.js';
 import { DeliveryLimit } from './delivery-limit.js';
 import { letterOf, redriveCopy } from './letter.js';
@@ -26,6 +26,8 @@ interface SharedRead {
 
 /** Dead letters in the queues `NAMESPACE.SERVICE.dlq`. */
 export class RabbitMqDeadLetters extends DeadLetters {
+  /** The console sets this. Only a consumer that is not running can do without a dead-letter queue. */
+  isRunning: (consumer: string) => Promise<boolean> = () => Promise.resolve(false);
   /** Reads that have not started, by service. */
   private readonly waiting = new Map<string, SharedRead>();
   private readonly limits = new Map<string, DeliveryLimit>();
@@ -55,19 +57,19 @@ export class RabbitMqDeadLetters extends DeadLetters {
         const letter = letterOf(service, message);
         for (const each of visits) each(letter);
       });
-    }).catch(withoutQueue(undefined));
+    }).catch((error: unknown) => this.allowMissingQueue(service, error));
     this.waiting.set(service, { visits, done });
     done.then(stopSharing, stopSharing);
     return done;
   }
 
-  /** For checks in the background. Resolves with undefined, without reading, unless the queue is known to have no delivery limit. */
+  /** For checks of running consumers. Resolves with undefined, without reading, unless the queue is known to have no delivery limit. */
   async readEventIds(service: string): Promise<ReadonlySet<string | null> | undefined> {
     const ids = new Set<string | null>();
     try {
       await readQueue(this.urls, this.limitOf(service), 'background', (reader) =>
         reader.each((message) => ids.add(letterOf(service, message).eventId)),
-      ).catch(withoutQueue(undefined));
+      );
       return ids;
     } catch (error) {
       if (error instanceof DomainError && error.code === 'dead_letters_limited') return undefined;
@@ -113,14 +115,16 @@ export class RabbitMqDeadLetters extends DeadLetters {
       });
       for (const one of items) if (settled.has(one)) reader.remove(one.message);
       return { matched, done: settled.size };
-    }).catch(withoutQueue({ matched: 0, done: 0 }));
+    }).catch(async (error: unknown) => {
+      await this.allowMissingQueue(service, error);
+      return { matched: 0, done: 0 };
+    });
+  }
+
+  /** A service without handlers has no queues, and neither has a retired consumer. */
+  private async allowMissingQueue(service: string, error: unknown): Promise<void> {
+    if (!hasReplyCode(error, replyCodes.notFound)) throw error;
+    if (await this.isRunning(service))
+      throw new DomainError('unavailable', 'broker_unavailable', describeMissing(this.limitOf(service).queue));
   }
 }
-
-/** A service without handlers has no queues. */
-const withoutQueue =
-  <Result>(result: Result) =>
-  (error: unknown): Result => {
-    if (isError(error) && hasReplyCode(error, 404)) return result;
-    throw error;
-  };

@@ -8,6 +8,7 @@ import {
   readOldTransactionProblems,
   readRelayProblems,
   readReportedProblems,
+  withDeadline,
 } from '@ordermill/eventing/internal';
 import type { Application, Sources } from '../application.js';
 import { withoutTable } from '../database/errors.js';
@@ -15,6 +16,8 @@ import type { ServiceDatabase } from '../database/service-database.js';
 import { readInTime } from '../database/services.js';
 import { counted, readLossProblems } from '../lost-events/findings.js';
 import type { LossChecker } from '../lost-events/loss-checker.js';
+import { RabbitMqBroker } from '../rabbitmq/broker.js';
+import { describeMissing } from '../rabbitmq/connection.js';
 import { failingHandlers } from '../retries/failing-handlers.js';
 import { lateTimers } from './late-timers.js';
 import { isSlowHandlerOf, parseHandlerTimeout, withoutDiscardCommand } from './library-messages.js';
@@ -78,6 +81,7 @@ export const readProblems = async (
     })),
     ...(await readOnlyDatabase(database)),
     ...(await problemsOfConsumers(database, namespace)),
+    ...(broker instanceof RabbitMqBroker ? await missingQueues(database, broker) : []),
     ...(await failingHandlers(database)),
     ...(await stalledQueues(database, checker)),
     ...(await readLossProblems(checker, database)),
@@ -162,6 +166,16 @@ const problemsOfConsumers = async (database: ServiceDatabase, namespace: string)
     found.push({ service: consumer, code: 'subjects_held', severity: letters > 0 ? 'error' : 'warning', message });
   }
   return found;
+};
+
+/** The list of queues reports a broker that does not answer, which must not hide the problems in the database. */
+const missingQueues = async (database: ServiceDatabase, broker: RabbitMqBroker): Promise<readonly SystemProblem[]> => {
+  const check = async (service: string): Promise<readonly SystemProblem[]> => {
+    const queues = await withDeadline(broker.lengths(service, []), 10_000, () => []).catch(() => []);
+    const missing = queues.findLast(({ unknown }) => unknown);
+    return missing ? [{ service, code: 'queue_missing', severity: 'error', message: describeMissing(missing.queue) }] : [];
+  };
+  return (await Promise.all((await database.consumersOnBroker()).map(check))).flat();
 };
 
 /** For a console without a broker, after a service has changed to RabbitMQ. */

@@ -19,7 +19,8 @@ register.registerMetric(
       const results = await withDeadline(reading, timeoutMs, () => []);
       this.reset();
       for (const { store, lost, unlogged } of results.flatMap(({ findings }) => findings)) {
-        this.inc({ consumer: store.consumer, problem: 'events_lost' }, lost.length);
+        const isUnknown = lost.length === 0 && [...measured].some((checker) => checker.isFailing(store.database.service));
+        if (!isUnknown) this.inc({ consumer: store.consumer, problem: 'events_lost' }, lost.length);
         this.inc({ consumer: store.consumer, problem: 'log_behind' }, unlogged.length);
       }
     },

@@ -175,12 +175,12 @@ export type Letters = { readonly ids: readonly string[] } | { readonly filter: L
 /** Counts letters, and separately those older than the redrive window. Those that fail later do not belong to the result. */
 export const selectLetters = async (letters: Letters) => {
   if ('ids' in letters) return { letters, count: letters.ids.length, tooOld: 0 };
-  const { data } = await request<Page<DeadLetterSummaryResponse>>(withQuery(lettersPath, { ...letters.filter, limit: '1' }));
-  const [newest] = data;
-  if (!newest) return { letters, count: 0, tooOld: 0 };
+  const page = await request<Page<DeadLetterSummaryResponse>>(withQuery(lettersPath, { ...letters.filter, limit: '1' }));
+  const [newest] = page.data;
+  if (!newest) return { ...page, letters, count: 0, tooOld: 0 };
   const filter = { ...letters.filter, failedBefore: new Date(Date.parse(newest.failedAt) + 1).toISOString() };
-  const { matched: count, tooOld } = await post<RedriveManyResponse>(`${lettersPath}/redrive`, { ...filter, dryRun: true });
-  return { letters: { filter }, count, tooOld };
+  const counted = await post<RedriveManyResponse>(`${lettersPath}/redrive`, { ...filter, dryRun: true });
+  return { letters: { filter }, count: counted.matched, tooOld: counted.tooOld, unavailable: counted.unavailable };
 };
 
 /** After a failure the user may try again, and the first letters are gone already. */

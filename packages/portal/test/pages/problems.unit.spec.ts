@@ -24,6 +24,11 @@ describe('What needs the attention of operators', () => {
     expect(titles({})).to.deep.equal([]);
   });
 
+  it('is a queue that could not be counted, whose consumer is not called stopped', () => {
+    const queues = [queue('order', 'events', 0), { ...queue('order', 'dead letters', 0), unknown: true }];
+    expect(titles({ queues })).to.deep.equal(['The queues of the order service cannot be counted']);
+  });
+
   it('is not the work that Today lists, which takes one line, except in a console without the shop', () => {
     const problem = { service: 'payment', severity: 'error', message: '' } as const;
     const reported = [

@@ -113,13 +113,13 @@ const listHeld = async (session: Session, { service, limit }: ServiceListOptions
     deadLetterId ?? (nextAttemptAt === null ? 'retry' : `retry at ${timeText(nextAttemptAt)}`),
     toErrorLine(error),
   ]);
+  if (rows.length === limit) warn(session, 'There may be more subjects: raise --limit.');
   printList(
     session,
     list,
     'held subjects',
     tableOf(['CONSUMER', 'SUBJECT', 'EVENTS', 'HELD BY', 'DEAD LETTER OR RETRY', 'ERROR'], rows),
   );
-  if (rows.length === limit) warn(session, 'There may be more subjects: raise --limit.');
 };
 
 const listRefused = async (session: Session, { service, limit }: ServiceListOptions): Promise<void> => {
@@ -127,6 +127,6 @@ const listRefused = async (session: Session, { service, limit }: ServiceListOpti
     query: { service, limit: String(limit) },
   });
   const rows = list.data.map((event) => [event.service, event.eventId, event.type, event.subject, event.waiting, event.error]);
-  printList(session, list, 'refused events', tableOf(['SERVICE', 'EVENT', 'TYPE', 'SUBJECT', 'WAITING', 'ERROR'], rows));
   if (rows.length === limit) warn(session, 'There may be more events: raise --limit.');
+  printList(session, list, 'refused events', tableOf(['SERVICE', 'EVENT', 'TYPE', 'SUBJECT', 'WAITING', 'ERROR'], rows));
 };

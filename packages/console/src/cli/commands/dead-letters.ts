@@ -136,7 +136,6 @@ interface ListOptions extends DeadLetterConditions {
 const list = async (session: Session, { limit, ...conditions }: ListOptions): Promise<void> => {
   const page = await session.client.list(operations.listDeadLetters, deadLetterPage, conditions, limit);
   printList(session, page, 'dead letters', letterTable(page.data));
-  if (page.nextCursor !== null) warn(session, 'There are more dead letters: raise --limit.');
 };
 
 export const letterTable = (letters: readonly DeadLetterSummaryResponse[]): readonly string[] =>
@@ -329,7 +328,6 @@ const discard = async (session: Session, id: string | undefined, options: Discar
 const log = async (session: Session, { service, limit }: ServiceListOptions): Promise<void> => {
   const page = await session.client.list(systemOperations.listAudit, auditPage, { service }, limit);
   printList(session, page, 'actions', actionTable(page.data));
-  if (page.nextCursor !== null) warn(session, 'There are more actions: raise --limit.');
 };
 
 export const actionTable = (actions: readonly AuditEntry[]): readonly string[] =>

@@ -2,7 +2,7 @@ import { type DeliveryResponse, journeyOperations, type JourneyResponse, journey
 import type { Command } from 'commander';
 import { toErrorLine } from '../../error-line.js';
 import type { Session } from '../client.js';
-import { numberOf, numberText, printResult, tableOf, timeText, warnUnavailable } from '../terminal.js';
+import { expectAllRead, numberOf, numberText, printResult, tableOf, timeText } from '../terminal.js';
 import { actionTable, letterTable } from './dead-letters.js';
 import { retryTable } from './retries.js';
 import { timerTable } from './timers.js';
@@ -29,8 +29,8 @@ export const addJourneyCommand = (program: Command, connect: () => Session): voi
 
 const showJourney = async (session: Session, order: string, { data }: JourneyOptions): Promise<void> => {
   const journey = await session.client.call(journeyOperations.getJourney, journeyResponse, { params: { orderId: order } });
-  warnUnavailable(session, journey.unavailable);
   printResult(session, journey, journeyLines(journey, data === true));
+  expectAllRead(journey);
 };
 
 const journeyLines = (journey: JourneyResponse, withData: boolean): readonly string[] => {

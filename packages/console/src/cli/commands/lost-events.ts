@@ -10,17 +10,7 @@ import {
 import { type Command, Option } from 'commander';
 import type { Session } from '../client.js';
 import { code, trimmed } from '../input.js';
-import {
-  CommandFailure,
-  confirm,
-  count,
-  printResult,
-  tableOf,
-  timeText,
-  warn,
-  warnUnavailable,
-  wholeNumber,
-} from '../terminal.js';
+import { CommandFailure, confirm, count, expectAllRead, printResult, tableOf, timeText, warn, wholeNumber } from '../terminal.js';
 
 interface ListOptions extends Omit<ResendLostBody, 'eventId'> {
   readonly limit: number;
@@ -64,8 +54,8 @@ const list = async (session: Session, options: ListOptions): Promise<void> => {
   for (const each of found.totals) lines.push(`${each.consumer} lacks ${count(each.count, 'event')} from ${each.publisher}.`);
   for (const { publisher, consumer, eventId } of found.logsBehind)
     lines.push(`The log of ${publisher} lacks the event ${eventId}, which ${consumer} has handled.`);
-  printResult(session, found, lines.length > 0 ? lines : ['No lost events.']);
-  warnUnavailable(session, found.unavailable);
+  printResult(session, found, lines.length + found.unavailable.length > 0 ? lines : ['No lost events.']);
+  expectAllRead(found);
 };
 
 const resend = async (session: Session, body: ResendLostBody): Promise<void> => {

@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import { toErrorLine } from '../../error-line.js';
 import type { Session } from '../client.js';
 import { code, type ServiceListOptions } from '../input.js';
-import { printList, tableOf, timeText, warn, wholeNumber } from '../terminal.js';
+import { printList, tableOf, timeText, wholeNumber } from '../terminal.js';
 
 interface ListOptions extends ServiceListOptions {
   readonly consumer?: string;
@@ -23,8 +23,7 @@ export const addRetryCommands = (program: Command, connect: () => Session): void
 
 const listRetries = async (session: Session, { service, consumer, limit }: ListOptions): Promise<void> => {
   const list = await session.client.list(retryOperations.listRetries, retryPage, { service, consumer }, limit);
-  printList(session, list, 'waiting retries', retryTable(list.data));
-  if (list.nextCursor !== null) warn(session, 'There are more retries: raise --limit.');
+  printList(session, list, 'waiting retries', retryTable(list.data), 'retries');
 };
 
 export const retryTable = (retries: readonly RetryResponse[]): readonly string[] =>

@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import { z } from 'zod';
 import type { Session } from '../client.js';
 import { age, code, trimmed } from '../input.js';
-import { confirm, firstLine, numberText, printList, printResult, tableOf, timeText, warn, wholeNumber } from '../terminal.js';
+import { confirm, firstLine, numberText, printList, printResult, tableOf, timeText, wholeNumber } from '../terminal.js';
 
 interface ListOptions {
   readonly step?: string;
@@ -72,8 +72,7 @@ const listSagas = async (session: Session, consumer: string, { step, olderThan, 
     deadline && timeText(deadline),
     reason && firstLine(reason),
   ]);
-  printList(session, list, 'sagas match', tableOf(['SUBJECT', 'STEP', 'SINCE', 'DEADLINE', 'REASON'], rows));
-  if (list.nextCursor !== null) warn(session, 'There are more sagas: raise --limit.');
+  printList(session, list, 'sagas match', tableOf(['SUBJECT', 'STEP', 'SINCE', 'DEADLINE', 'REASON'], rows), 'sagas');
 };
 
 const showSaga = async (session: Session, consumer: string, subject: string): Promise<void> => {

@@ -169,19 +169,20 @@ const listNames = ({ relays, queues = [], timers, unavailable }: Readings): read
 const summarize = (service: string, { relays, queues = [], timers, unavailable }: Readings): ServiceStatus => {
   const relay = relays.find((each) => each.service === service);
   const own = queues.filter((queue) => queue.service === service);
+  // Without its database, the work in its tables is not counted, and a consumer that is paused or busy looks like one that has stopped.
+  const isPartlyRead = unavailable.includes(serviceOf(service)) || own.some(({ unknown }) => unknown);
   /** Null when it is not known, or when the service has no such queue because it handles no events. */
   const sum = (role: QueueResponse['role'], field: 'ready' | 'consumers'): number | null => {
     const chosen = own.filter((queue) => queue.role === role);
-    return chosen.length === 0 ? null : chosen.reduce((all, queue) => all + queue[field], 0);
+    const total = chosen.reduce((all, queue) => all + queue[field], 0);
+    return chosen.length === 0 || (total === 0 && isPartlyRead) ? null : total;
   };
-  const consumers = sum('events', 'consumers');
   return {
     service,
     unpublished: relay?.pending ?? null,
     lagSeconds: relay?.lagSeconds ?? null,
     queued: sum('events', 'ready'),
-    // Without its database, a consumer that is paused, busy or not in use looks like one that has stopped.
-    consumers: consumers === 0 && unavailable.includes(serviceOf(service)) ? null : consumers,
+    consumers: sum('events', 'consumers'),
     retrying: sum('retry', 'ready'),
     deadLetters: sum('dead letters', 'ready'),
     failingTimers: timers.find((each) => each.service === service)?.failing ?? null,
@@ -220,6 +221,12 @@ const findSymptoms = (status: ServiceStatus, readings: Readings, programName: st
   };
   if (readings.unavailable.includes(service) && !hasError(readings, service, 'database_unavailable'))
     add('database_unavailable', 'its database cannot be reached.');
+  const isMissing = readings.reported.some((problem) => problem.service === service && problem.code === 'queue_missing');
+  if (!isMissing && readings.queues?.some((queue) => queue.service === service && queue.unknown))
+    add(
+      'queue_unknown',
+      `its queues cannot be counted. For the reason, run: ${programName} dead-letters list --consumer ${service}`,
+    );
   if (consumers === 0 && !status.paused && !isCutOff(readings, service))
     add('no_consumer', 'no instance is receiving events. Start the service.');
   if (lagSeconds !== null && lagSeconds >= maxLagSeconds && !isMoving)

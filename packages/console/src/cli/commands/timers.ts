@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { toErrorLine } from '../../error-line.js';
 import type { Session } from '../client.js';
 import { code, type ServiceListOptions } from '../input.js';
-import { confirm, printList, printResult, tableOf, timeText, warn, wholeNumber } from '../terminal.js';
+import { confirm, printList, printResult, tableOf, timeText, wholeNumber } from '../terminal.js';
 
 interface ListOptions extends ServiceListOptions {
   readonly failing?: true;
@@ -49,7 +49,6 @@ const listTimers = async (session: Session, { service, failing, limit }: ListOpt
   const query = { service, failing: failing && 'true' };
   const list = await session.client.list(systemOperations.listTimers, timerPage, query, limit);
   printList(session, list, 'timers', timerTable(list.data));
-  if (list.nextCursor !== null) warn(session, 'There are more timers: raise --limit.');
 };
 
 export const timerTable = (timers: readonly TimerResponse[]): readonly string[] =>

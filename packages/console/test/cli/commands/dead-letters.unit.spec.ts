@@ -54,7 +54,7 @@ describe('ordermill dead-letters', () => {
         '--limit',
         '10002',
       ]);
-      expect(code).to.equal(0);
+      expect(code).to.equal(1);
       expect(api.lines).to.deep.equal([
         'GET /api/ops/dead-letters?service=payment&error=no+way&limit=10000',
         'GET /api/ops/dead-letters?service=payment&error=no+way&limit=10000&cursor=next',
@@ -65,6 +65,16 @@ describe('ordermill dead-letters', () => {
       ]);
       expect(stderr).to.equal('ordermill: No answer from voucher: the result is incomplete.\n');
     });
+
+    for (const command of ['list', 'groups'])
+      it(`does not say that there are none if ${command} could not read them, and says why`, async () => {
+        api.answerWith([200, { data: [], nextCursor: null, unavailable: ['payment'], reasons: ['They are locked.'] }]);
+        expect(await api.ordermill(['dead-letters', command])).to.include({
+          code: 1,
+          stdout: '',
+          stderr: 'ordermill: No answer from payment: the result is incomplete.\nThey are locked.\n',
+        });
+      });
 
     it('prints JSON, and a warning when there are more letters', async () => {
       api.answerWith([200, { data: [letter(3), letter(2)], nextCursor: 'next' }]);

@@ -26,6 +26,11 @@ describe('ordermill lost-events', () => {
     expect(stdout).to.include('payment lacks 1,200 events from order.').and.include('The log of order lacks the event e-2');
   });
 
+  it('does not say that nothing is lost if a service was left out', async () => {
+    api.answerWith([200, { data: [], totals: [], logsBehind: [], unavailable: ['voucher'] }]);
+    expect(await api.ordermill(['lost-events'])).to.include({ code: 1, stdout: '' });
+  });
+
   it('resends without asking, and fails if a service was left out', async () => {
     api.answerWith([200, list], [200, { resent: 2, unavailable: ['voucher'] }]);
     const { code, stdout, stderr } = await api.ordermill(['lost-events', 'resend', '--consumer', 'payment']);

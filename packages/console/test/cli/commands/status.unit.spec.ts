@@ -39,6 +39,18 @@ describe('ordermill status', () => {
     ]);
   });
 
+  it('shows no 0 for a consumer with a queue that could not be counted, and does not call it stopped', async () => {
+    const data = queuesOf('order', [0, 2, 0, 0]).map((queue) => ({ ...queue, unknown: queue.role === 'dead letters' }));
+    answers({ ...well, queues: [200, { data }] });
+    const { code, stdout } = await api.ordermill(['status']);
+    expect(code).to.equal(1);
+    expect(stdout.split('\n').slice(1, -1)).to.deep.equal([
+      'order              3  0 s     -              4  -                          0',
+      '',
+      'order: its queues cannot be counted. For the reason, run: ordermill dead-letters list --consumer order',
+    ]);
+  });
+
   it('takes a backlog that moves for load', async () => {
     answers({ ...well, relay: [200, { data: [{ ...relay('order', 5_000, 42), moving: true }] }] });
     expect(await api.ordermill(['status'])).to.include({ code: 0 });
@@ -67,7 +79,7 @@ describe('ordermill status', () => {
       'order          5,000  42 s         0         0             1               0',
       'payment            0  0 s          7         4             0               2',
       'shop               0  0 s          -         -             -               -',
-      'voucher            -  -            0         0             0               -',
+      'voucher            -  -            -         -             -               -',
       '',
       'voucher: its database cannot be reached.',
       'shop: not running. Start the service.',

@@ -147,7 +147,8 @@ export const deadLetterGroup = z.object({
   lastFailedAt: timestamp,
 });
 
-export const deadLetterGroups = z.object({ data: z.array(deadLetterGroup), unavailable });
+const whyUnavailable = z.array(z.string()).optional().meta({ description: 'Why the `unavailable` services could not be read.' });
+export const deadLetterGroups = z.object({ data: z.array(deadLetterGroup), unavailable, reasons: whyUnavailable });
 
 const redriveOneResponse = z.object({ id: letterId, status: z.literal('redriven') });
 
@@ -188,7 +189,7 @@ export const redriveJob = z.object({
 
 export const redriveJobs = z.object({ data: z.array(redriveJob) });
 
-export const deadLetterPage = pageOf(deadLetterSummary).extend({ unavailable });
+export const deadLetterPage = pageOf(deadLetterSummary).extend({ unavailable, reasons: whyUnavailable });
 
 export type DeadLetterListQuery = z.infer<typeof deadLetterListQuery>;
 export type DeadLetterConditions = z.infer<typeof deadLetterFilter>;

@@ -22,6 +22,7 @@ export const queueResponse = z.object({
   consumers: z.int(),
   inDatabase: z.boolean().optional().meta({ description: 'True for a queue in the tables of the service.' }),
   paused: z.boolean().optional().meta({ description: 'True while its consumer is paused.' }),
+  unknown: z.boolean().optional().meta({ description: 'True when RabbitMQ lacks the queue or cannot count it.' }),
   postponed: z.int().optional().meta({ description: 'Those of `ready` that a handler has postponed with `RetryAfter`.' }),
 });
 export const queueList = z.object({ data: z.array(queueResponse), unavailable });

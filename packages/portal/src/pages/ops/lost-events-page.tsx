@@ -25,10 +25,10 @@ export const LostEventsPage = (): ReactNode => {
   return (
     <>
       <PageHeader title="Lost events" below="Events that were published, but never reached a consumer." />
-      <Loaded query={useQuery(lostEventsQuery)} what="lost events">
-        {({ data, totals, logsBehind }) => (
+      <Loaded query={useQuery(lostEventsQuery)} what="lost events" showsUnknown>
+        {({ data, totals, logsBehind, unavailable }) => (
           <Stack>
-            {totals.length + logsBehind.length === 0 && (
+            {totals.length + logsBehind.length + unavailable.length === 0 && (
               <Notice color="green" title="No lost events">
                 A loss appears here about three minutes after its consumer has caught up.
               </Notice>

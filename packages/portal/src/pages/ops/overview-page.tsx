@@ -48,7 +48,7 @@ export const OverviewPage = () => {
       <PageHeader title="Operations" below="The state of the system now. It is read again every few seconds." />
       <Stack gap="lg">
         <Panel title="Services">
-          <Loaded query={queues} what="queues">
+          <Loaded query={queues} what="queues" showsUnknown>
             {({ data }) => <Services queues={data} unavailable={state.unavailable} />}
           </Loaded>
         </Panel>
@@ -122,6 +122,9 @@ const Services = ({ queues, unavailable }: ServicesProps) => {
             const own = queues.filter((queue) => queue.service === service);
             const waiting = (role: QueueResponse['role']): number =>
               own.reduce((sum, queue) => sum + (queue.role === role ? queue.ready : 0), 0);
+            const isPartlyRead = unavailable.includes(owner) || own.some(({ unknown }) => unknown);
+            const textOf = (count: number): string => (count === 0 && isPartlyRead ? 'Unknown' : numeral(count));
+            const timersWaiting = timers?.find((each) => each.service === service)?.waiting;
             const relay = relays?.find((each) => each.service === owner);
             const isService = service === owner;
             const letters = waiting('dead letters');
@@ -131,10 +134,10 @@ const Services = ({ queues, unavailable }: ServicesProps) => {
                 <Table.Td>
                   <StatusBadge
                     badge={stateOf({
-                      isChecked: reported.isSuccess && relay !== undefined,
+                      isChecked: reported.isSuccess && relay !== undefined && !isPartlyRead,
                       hasErrors: errors.some((problem) => problem.service === service || problem.service === owner),
                       isUnavailable: unavailable.includes(owner),
-                      consumers: own.find(({ role }) => role === 'events')?.consumers,
+                      consumers: isPartlyRead ? undefined : own.find(({ role }) => role === 'events')?.consumers,
                       isPaused: own.some(({ paused }) => paused),
                       isBehind: isService && relay !== undefined && isLate(relay),
                       hasStopped: isService && relay !== undefined && isStopped(relay, queues),
@@ -143,7 +146,7 @@ const Services = ({ queues, unavailable }: ServicesProps) => {
                 </Table.Td>
                 <Table.Td ta="right">
                   {letters === 0 ? (
-                    '0'
+                    textOf(letters)
                   ) : (
                     <Anchor component={Link} to={`/ops/dead-letters?consumer=${service}`} size="sm" fw={600}>
                       {numeral(letters)}
@@ -154,11 +157,9 @@ const Services = ({ queues, unavailable }: ServicesProps) => {
                   {isService && relay ? numeral(relay.pending) : '–'}
                   {isService && relay && relay.lagSeconds >= 1 && ` (${duration(relay.lagSeconds * 1_000)} late)`}
                 </Table.Td>
-                <Table.Td ta="right">{numeral(waiting('events'))}</Table.Td>
-                <Table.Td ta="right">{numeral(waiting('retry'))}</Table.Td>
-                <Table.Td ta="right">
-                  {isService ? numeral(timers?.find((each) => each.service === service)?.waiting ?? 0) : '–'}
-                </Table.Td>
+                <Table.Td ta="right">{textOf(waiting('events'))}</Table.Td>
+                <Table.Td ta="right">{textOf(waiting('retry'))}</Table.Td>
+                <Table.Td ta="right">{isService && timersWaiting !== undefined ? numeral(timersWaiting) : '–'}</Table.Td>
               </Table.Tr>
             );
           })}
@@ -185,7 +186,7 @@ interface ServiceState {
 
 const stateOf = ({ isChecked, hasErrors, consumers, isBehind, isUnavailable, hasStopped, isPaused }: ServiceState): Status => {
   if (isPaused) return { text: 'Paused', tone: 'waiting' };
-  if (consumers === 0 && !isUnavailable) return { text: 'Not connected', tone: 'bad' };
+  if (consumers === 0) return { text: 'Not connected', tone: 'bad' };
   if (isUnavailable) return { text: 'No database', tone: 'bad' };
   if (hasStopped) return { text: 'Not running', tone: 'bad' };
   if (isBehind) return { text: 'Late', tone: 'bad' };

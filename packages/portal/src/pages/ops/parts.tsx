@@ -35,11 +35,13 @@ interface LoadedProps<Data> {
   readonly query: Pick<UseQueryResult<Data>, 'data' | 'error' | 'refetch' | 'dataUpdatedAt' | 'isPlaceholderData'>;
   /** In the plural: `queues`. */
   readonly what: string;
+  /** For children that have something to show even if an incomplete list is empty. */
+  readonly showsUnknown?: boolean;
   readonly children: (data: Data) => ReactNode;
 }
 
 /** Shows the data of a query, and says what is missing or out of date. */
-export const Loaded = <Data,>({ query, what, children }: LoadedProps<Data>) => {
+export const Loaded = <Data,>({ query, what, showsUnknown = false, children }: LoadedProps<Data>) => {
   const { data, error, refetch, dataUpdatedAt, isPlaceholderData } = query;
   const failure = error && (
     <Notice color="red" role="alert" title={data ? `The ${what} are out of date` : `The ${what} could not be loaded`}>
@@ -66,16 +68,17 @@ export const Loaded = <Data,>({ query, what, children }: LoadedProps<Data>) => {
         </Stack>
       )
     );
-  const unavailable = (data as { readonly unavailable?: readonly string[] }).unavailable ?? [];
+  const { data: items, unavailable = [], reasons } = data as { data?: unknown[]; unavailable?: string[]; reasons?: string[] };
+  const isUnknown = unavailable.length > 0 && items?.length === 0;
   return (
     <Stack aria-busy={isPlaceholderData} opacity={isPlaceholderData ? 0.6 : 1}>
       {failure}
       {unavailable.length > 0 && (
         <Notice color="yellow" role="status" title={`No answer from the ${namedServices(...unavailable)}`}>
-          Its {what} are missing here. Check its database and the broker.
+          Its {what} are unknown, or only partly shown. {reasons?.join(' ') ?? 'Check its database and the broker.'}
         </Notice>
       )}
-      {children(data)}
+      {(showsUnknown || !isUnknown) && children(data)}
     </Stack>
   );
 };

@@ -42,6 +42,7 @@ export const isUnknown = (consumer: string, unavailable: readonly string[]): boo
 export const problemsOf = (state: SystemState): readonly Problem[] => {
   const { relays, queues = [], timers, projections, unavailable, reported = [], failures = [] } = state;
   const explained = new Set(reported.filter(({ code }) => code === 'database_unavailable').map(({ service }) => service));
+  const uncounted = new Set(queues.filter(({ unknown }) => unknown).map(({ service }) => service));
   const problems = [
     ...failures.map((text) => ({ isUrgent: true, title: 'A part of the system could not be checked', text })),
     ...unavailable
@@ -53,9 +54,14 @@ export const problemsOf = (state: SystemState): readonly Problem[] => {
           'queues',
         ),
       ),
+    ...[...uncounted]
+      .filter((name) => !reported.some(({ service, code }) => service === name && code === 'queue_missing'))
+      .map((service) =>
+        urgent(`The queues of the ${namedServices(service)} cannot be counted`, 'Check the nodes of RabbitMQ.', 'dead-letters'),
+      ),
     ...queues
       .filter(({ role, consumers, paused }) => role === 'events' && consumers === 0 && !paused)
-      .filter(({ service }) => !isUnknown(service, unavailable))
+      .filter(({ service }) => !isUnknown(service, unavailable) && !uncounted.has(service))
       .map(({ service, ready }) =>
         urgent(
           `The ${namedServices(service)} receives no messages`,
@@ -140,6 +146,7 @@ const fromApi = ({ service, code, severity, message, orderId }: SystemProblem, {
     },
     timers_late: { title: `A timer of the ${name} is late`, to: '/ops/timers', act: 'Open timers' },
     queue_stalled: { title: `The queue of the ${name} does not move`, to: '/ops/queues', act: 'Open queues' },
+    queue_missing: { title: `A queue of the ${name} is missing` },
     slow_handler: { title: `A handler of the ${name} is slow` },
     handler_timeout: { title: `A handler of the ${name} timed out` },
     service_unknown: { title: `The ${name} is not in its database` },

@@ -36,8 +36,13 @@ interface QueuesProps {
   readonly unavailable: readonly string[];
 }
 
-const noConsumerBadge = (consumer: string, unavailable: readonly string[]): Badge =>
-  isUnknown(consumer, unavailable) ? { text: 'Unknown', tone: 'waiting' } : { text: 'None', tone: 'bad' };
+const isUncounted = (consumer: string, queues: readonly QueueResponse[]): boolean =>
+  queues.some(({ service, unknown }) => service === consumer && unknown);
+
+const noConsumerBadge = (consumer: string, { queues, unavailable }: QueuesProps): Badge =>
+  isUnknown(consumer, unavailable) || isUncounted(consumer, queues)
+    ? { text: 'Unknown', tone: 'waiting' }
+    : { text: 'None', tone: 'bad' };
 
 const Queues = ({ queues, unavailable }: QueuesProps) => (
   <Table.ScrollContainer minWidth={440} type="native" tabIndex={0} role="group" aria-label="Queues">
@@ -63,14 +68,18 @@ const Queues = ({ queues, unavailable }: QueuesProps) => (
               )}
             </Table.Th>
             <Table.Td ta="right">
-              <Messages {...{ service, role, ready, inDatabase, postponed }} />
+              {ready === 0 && isUncounted(service, queues) ? (
+                'Unknown'
+              ) : (
+                <Messages {...{ service, role, ready, inDatabase, postponed }} />
+              )}
             </Table.Td>
             <Table.Td ta="right">
               {role !== 'events' && '–'}
               {role === 'events' && paused && <StatusBadge badge={{ text: 'Paused', tone: 'waiting' }} />}
               {role === 'events' &&
                 !paused &&
-                (consumers > 0 ? consumers : <StatusBadge badge={noConsumerBadge(service, unavailable)} />)}
+                (consumers > 0 ? consumers : <StatusBadge badge={noConsumerBadge(service, { queues, unavailable })} />)}
             </Table.Td>
             <Table.Td>
               {role}
