@@ -55,8 +55,8 @@ async function* interpretName(given: string, { databases }: Sources, application
 const readJourney = async (flow: Flow, sources: Sources, application: Application) => {
   const parts = await readParts(flow, sources);
   const reachable = parts.map(({ database }) => database);
-  const complete = parts.filter(({ hasAllLetters }) => hasAllLetters).map(({ database }) => database);
-  const unavailable = sources.databases.filter((database) => !complete.includes(database)).map(({ service }) => service);
+  const complete = new Set(parts.filter(({ hasAllLetters }) => hasAllLetters).map(({ database }) => database));
+  const unavailable = sources.databases.filter((database) => !complete.has(database)).map(({ service }) => service);
 
   const events = causalOrder(uniqueEvents(parts));
   const timers = parts.flatMap((part) => part.timers).toSorted((a, b) => a.due.getTime() - b.due.getTime());
