@@ -81,3 +81,20 @@ describe('The console on a database with version 2 of the schema', () => {
     expect(auditEntry.parse({ ...entry, letterId: null })).to.deep.equal(entry);
   });
 });
+
+describe('The console on a database with version 5 of the schema', () => {
+  it('lists the queues, although instances do not record their start', async () => {
+    const url = await createEmptyDatabase();
+    const client = new pg.Client(url);
+    await client.connect();
+    await client.query(`
+      create schema eventing;
+      create table eventing.schema_versions as select generate_series(1, 5) as version, now() as applied_at;
+      ${schemaVersions.slice(0, 5).flat().join(';')}`);
+    await client.end();
+    const ops = await openShopConsole({ databases: { billing: url }, broker: 'none' });
+    const { body } = await ops.call('GET', '/queues');
+    await ops.close();
+    expect(body).to.deep.include({ unavailable: [] });
+  });
+});

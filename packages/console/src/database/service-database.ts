@@ -151,12 +151,12 @@ export class ServiceDatabase implements Queryable {
     return (await readInstances(this).catch(withoutTable)).filter(({ service }) => service === this.service);
   }
 
-  /** The consumers that must have queues if the broker is RabbitMQ. A new instance has 30 seconds to declare them. */
+  /** The consumers that must have queues on RabbitMQ, which an instance has 30 seconds to declare. Schemas before 6 lack `started_at`. */
   async consumersOnBroker(): Promise<readonly string[]> {
     const rows = await this.queryOptional<{ consumer: string }>({
       text: `select distinct key as consumer from eventing.instances, jsonb_each(consumers)
-             where service = $1 and transport in ('rabbitmq', 'own') and value <> '[]'
-               and seen_at > now() - interval '30 seconds' and started_at < now() - interval '30 seconds' order by key`,
+             where service = $1 and transport in ('rabbitmq', 'own') and value <> '[]' and seen_at > now() - interval '30 seconds'
+               and (to_jsonb(instances) ->> 'started_at')::timestamptz < now() - interval '30 seconds' order by key`,
       values: [this.service],
     });
     return rows.map(({ consumer }) => consumer);
