@@ -17,8 +17,8 @@ import type { ServiceLog } from './outbox/log.js';
 import { publishedEvents } from './outbox/retention.js';
 import { crashCounts } from './postgres/crash-counts.js';
 import { TransactionInbox } from './postgres/inbox.js';
-import { migrateDatabase, needsMigration } from './postgres/migrate.js';
-import { checkSchema } from './postgres/schema-damage.js';
+import { migrateDatabase } from './postgres/migrate.js';
+import { canRestore, expectWhole, findMissing } from './postgres/schema-damage.js';
 import { explainMissingSchema } from './postgres/schema-errors.js';
 import { type Execute, readSchemaVersion, schemaVersions } from './postgres/schema.js';
 import { Transactions } from './postgres/transactions.js';
@@ -184,8 +184,10 @@ export const prepareSchema = async <Tx>(
   const onWait = (): void => reports.onError(new Error('Waiting for another process, which is migrating the schema eventing'));
   const run: Execute = (statement) => database.query(statement);
   const version = await readSchemaVersion(run);
-  if (options.migrate !== false && (await needsMigration(run, version))) await migrateDatabase(options.database, signal, onWait);
-  else if (version >= schemaVersions.length) await checkSchema(run, version);
+  const isBehind = version < schemaVersions.length;
+  const missing = isBehind ? [] : await findMissing(run);
+  if (options.migrate !== false && (isBehind || canRestore(version, missing))) await migrateDatabase(options.database, signal, onWait);
+  else if (!isBehind) expectWhole(version, missing);
   else
     throw new Error(
       `The schema eventing has version ${version}, and ${schemaVersions.length} is needed. Run: ${adviseCommand('migrate')}`,
