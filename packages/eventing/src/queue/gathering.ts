@@ -1,4 +1,4 @@
-const longestMs = 20;
+const longestMs = 50;
 
 /**
  * Lets finished jobs wait for each other, so that one statement completes many. The wait is about 2 ms per job of the previous
@@ -7,24 +7,24 @@ const longestMs = 20;
  * The wait ends early once as many jobs have finished as are still running. The next claim needs their slots, and later jobs of
  * their subjects or groups may be waiting for them.
  */
-export class Gathering {
-  private readonly waiting: (() => void)[] = [];
+export class Gathering<Item> {
+  private readonly waiting: Item[] = [];
   private timer: NodeJS.Timeout | undefined;
   private lastSize = 1;
 
+  constructor(private readonly onBatch: (items: readonly Item[]) => void) {}
+
   /** `unfinished` is the number of jobs that may still join. */
-  join(unfinished: number): Promise<void> {
-    return new Promise((resolve) => {
-      this.waiting.push(resolve);
-      if (this.waiting.length >= unfinished) this.release();
-      else this.timer ??= setTimeout(this.release, Math.min(2 * this.lastSize - 1, longestMs));
-    });
+  join(item: Item, unfinished: number): void {
+    this.waiting.push(item);
+    if (this.waiting.length >= unfinished) this.release();
+    else this.timer ??= setTimeout(this.release, Math.min(2 * this.lastSize - 1, longestMs));
   }
 
   private readonly release = (): void => {
     clearTimeout(this.timer);
     this.timer = undefined;
     this.lastSize = this.waiting.length;
-    for (const resolve of this.waiting.splice(0)) resolve();
+    this.onBatch(this.waiting.splice(0));
   };
 }

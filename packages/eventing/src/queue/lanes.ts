@@ -105,7 +105,7 @@ export class LaneStore extends JobStore {
     const { claimed, reclaimed, nextMs } = await this.claimLanes(claim, limit, maxBytes);
     const rows = await this.read(claimed, claim);
     const jobs = rows.map((row) => {
-      const job = this.toJob({ ...row, was_claimed: Number(reclaimed.includes(row.id)) }, claim);
+      const job = this.toJob(Object.assign(row, { was_claimed: Number(reclaimed.includes(row.id)) }), claim);
       return this.starts?.follow(job, row.turn) ?? job;
     });
     return { jobs, nextMs: Math.max(0, nextMs ?? Infinity), claimedUpTo: began, overdueMs: 0 };

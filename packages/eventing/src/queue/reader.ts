@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
 import { pauseBefore, pausedFor } from '../core/background.js';
 import {
+  done,
   type Failed,
   type Failure,
   type Message,
@@ -73,11 +74,10 @@ export class QueueReader implements Source {
   readonly store: JobStore;
   private readonly stopping = new AbortController();
   private readonly jobs = new Set<Job>();
-  private readonly working = new Set<Promise<void>>();
   private readonly refused = new RefusedCopies();
   /** The statements that `repeat` is repeating, in the order of their first failure. */
   private readonly failingWrites = new Map<object, FailingStep>();
-  private readonly finished = new Gathering();
+  private readonly finished = new Gathering<Job>((jobs) => void this.complete(jobs));
   private readonly bytes = claimedBytes.share();
   private excluded = 0;
   private unsettled = 0;
@@ -85,6 +85,7 @@ export class QueueReader implements Source {
   private emptyClaims = Infinity;
   private isStarted = false;
   private drained: Promise<void> | undefined;
+  private onEmpty: (() => void) | undefined;
 
   constructor(readonly options: QueueReaderOptions) {
     this.claimMs = options.table.claimMs;
@@ -120,7 +121,7 @@ export class QueueReader implements Source {
   drain(): Promise<void> {
     this.stopping.abort();
     this.drained ??= this.options.loop.remove(this, async () => {
-      await Promise.all(this.working);
+      if (this.jobs.size > 0) await new Promise<void>((resolve) => (this.onEmpty = resolve));
       await this.store.drain?.();
     });
     return this.drained;
@@ -231,24 +232,12 @@ export class QueueReader implements Source {
       this.jobs.add(job);
       this.bytes.add(job.message?.body.length ?? 0);
     }
-    if (hasFreeSlot) for (const job of jobs) this.begin([job]);
-    else if (jobs.length > 0) this.begin(jobs);
+    if (hasFreeSlot) for (const job of jobs) void this.handle([job]);
+    else if (jobs.length > 0) void this.handle(jobs);
     this.emptyClaims = jobs.length > 0 ? 0 : this.emptyClaims + 1;
     const pause = pauseBefore(this.emptyClaims, 1, followUpMs);
     return Math.min(nextMs, pause < followUpMs.longest ? pause : Infinity);
   };
-
-  private begin(jobs: readonly Job[]): void {
-    const working = this.handle(jobs).then(() => {
-      this.working.delete(working);
-      for (const job of jobs) {
-        this.jobs.delete(job);
-        this.bytes.remove(job.message?.body.length ?? 0);
-      }
-      this.options.loop.wake();
-    });
-    this.working.add(working);
-  }
 
   private async handle(jobs: readonly Job[]): Promise<void> {
     const { process, onError } = this.options;
@@ -264,14 +253,36 @@ export class QueueReader implements Source {
     }
     this.useBudget(-jobs.length);
     // Only jobs with a message have an outcome, in the same order. Any job without an outcome is released.
-    await Promise.all(jobs.map((job) => this.settle(job, (job.message && outcomes.shift()) ?? release)));
+    for (const job of jobs) this.settle(job, (job.message && outcomes.shift()) ?? release);
   }
 
-  private async settle(job: Job, outcome: Outcome): Promise<void> {
-    const { loop, onSettled, onError } = this.options;
+  /** Jobs that are done share one completion, because a chain of promises for each job is slow. */
+  private settle(job: Job, outcome: Outcome): void {
     this.unsettled += 1;
     this.store.handled?.(job);
-    await this.settleWhenUnlocked(job, outcome).catch(onError);
+    if (outcome.type !== 'done') void this.settleAlone(job, outcome);
+    else if (this.options.table.isFinishedByHandler) this.end(job, outcome);
+    else this.finished.join(job, this.jobs.size - this.unsettled);
+  }
+
+  private async complete(jobs: readonly Job[]): Promise<void> {
+    if (this.options.table.isSetByUsers) {
+      // Each timer may have to wait for a lock on its own row.
+      await Promise.all(jobs.map((job) => this.settleAlone(job, done)));
+      return;
+    }
+    await this.repeat(() => this.store.complete(jobs)).catch(this.options.onError);
+    for (const job of jobs) this.end(job, done);
+  }
+
+  private async settleAlone(job: Job, outcome: Outcome): Promise<void> {
+    await this.settleWhenUnlocked(job, outcome).catch(this.options.onError);
+    this.end(job, outcome);
+  }
+
+  /** Forgets a job whose outcome is stored, or could not be stored. */
+  private end(job: Job, outcome: Outcome): void {
+    const { loop, onSettled } = this.options;
     this.unsettled -= 1;
     if (outcome.type === 'retry') loop.expect(this, outcome.delay.ms);
     else if (outcome.type === 'release' && outcome.postponement?.ms) loop.expect(this, outcome.postponement.ms);
@@ -281,6 +292,10 @@ export class QueueReader implements Source {
     }
     if (this.store.settled?.(job, outcome)) loop.expect(this, 0);
     onSettled?.(job, outcome);
+    this.jobs.delete(job);
+    this.bytes.remove(job.message?.body.length ?? 0);
+    if (this.jobs.size === 0) this.onEmpty?.();
+    loop.wake();
   }
 
   /**
@@ -288,10 +303,8 @@ export class QueueReader implements Source {
    * a stop it gives up instead, and the claim expires.
    */
   private async settleWhenUnlocked(job: Job, outcome: Outcome): Promise<void> {
-    const { isSetByUsers, isFinishedByHandler } = this.options.table;
+    const { isSetByUsers } = this.options.table;
     const { signal } = this.stopping;
-    if (outcome.type === 'done' && isFinishedByHandler) return;
-    if (outcome.type === 'done') await this.finished.join(this.jobs.size - this.unsettled);
     for (let attempt = 0; ; attempt += 1) {
       await this.apply(job, outcome);
       if (!isSetByUsers) return;
@@ -305,7 +318,7 @@ export class QueueReader implements Source {
   private apply(job: Job, outcome: Outcome): Promise<unknown> {
     const { store } = this;
     const { message } = job;
-    if (outcome.type === 'done') return this.repeat(() => store.complete(job));
+    if (outcome.type === 'done') return this.repeat(() => store.complete([job]));
     if (outcome.type === 'release' || !message) {
       const postponement = outcome.type === 'release' ? outcome.postponement : undefined;
       const state = stateOf({ attempts: message?.attempts, postponed: (postponement ?? message)?.postponed });
@@ -341,7 +354,7 @@ export class QueueReader implements Source {
     const isOurs = await write(() => store.defer({ ...countedFailure, ms: claimMs, keepsClaim: true, letterId }));
     if (!isOurs) return undefined;
     if (beforeDeadLetter && !(await write(() => beforeDeadLetter(message, failure))))
-      return this.repeat(() => store.complete(job));
+      return this.repeat(() => store.complete([job]));
     // In the usual case, one statement replaces the job with its dead letter. Otherwise the letter is stored first, and then the row is
     // held (if it names the letter) or completed.
     if (!letterId && !broker?.park) return this.excluding(write(() => store.deadLetter({ job, message, failure })));
@@ -355,7 +368,7 @@ export class QueueReader implements Source {
     );
     return letterId
       ? write(() => store.defer({ ...stateAndError, ms: Infinity, letterId }))
-      : this.repeat(() => store.complete(job));
+      : this.repeat(() => store.complete([job]));
   }
 
   /** Like `repeat`, and `problems` shows it while the failure cannot be stored. */

@@ -150,12 +150,12 @@ export class JobStore {
     await this.query('renew', text, [this.owner, toClaimsJson(jobs), claimMs]);
   }
 
-  /** Removes a job whose handler has succeeded, unless its claim was lost. */
-  readonly complete = batched(async (jobs: readonly Job[]) => {
+  /** Removes jobs whose handlers have succeeded, unless their claims were lost. */
+  readonly complete = batched(async (lists: readonly (readonly Job[])[]) => {
     const text = `select count(*)::integer as finished, ${skipDiskFlush} as setting
       from eventing.finish_${this.options.table.functions}($1::text,
         array(select job from json_populate_recordset(null::eventing.held_job, $2::text::json) job))`;
-    await this.query('complete', text, [this.owner, toClaimsJson(jobs)]);
+    await this.query('complete', text, [this.owner, toClaimsJson(lists.flat())]);
     return [];
   });
 
@@ -228,12 +228,9 @@ export class JobStore {
     const { table, consumer, offsetMs } = this.options;
     const content = table.toMessage(row, { consumer, offsetMs: offsetMs?.() ?? 0 });
     const rounds = Number(row.rounds);
-    const message = content && {
-      ...content,
-      ...readState(row),
-      failedDeliveries: rounds,
-      redelivered: Number(row.was_claimed) === 1,
-    };
+    const counts = { failedDeliveries: rounds, redelivered: Number(row.was_claimed) === 1 };
+    // In Node.js 20, a spread that is followed by more fields is many times slower than this.
+    const message = content && Object.assign(counts, content, readState(row));
     return { key: row.key, id: row.id, claim, due: Number(row.due), group: row.group_key, rounds, message };
   }
 
