@@ -45,9 +45,9 @@ interface LaneRow extends JobRow {
 
 /**
  * The next claim tells the database which groups have changed. If no claim comes within this time, the changes are sent
- * alone, because other instances may be waiting for them.
+ * alone, because other instances may be waiting for them. After a full claim, they have other jobs, and the next claim is near.
  */
-const groupChangesMs = 50;
+const groupChangesMs = { usual: 50, afterFullClaim: 250 };
 /** For this long after a claim has skipped a job, each finished job wakes its group. */
 const skippingMs = 1_000;
 
@@ -66,6 +66,7 @@ export class LaneStore extends JobStore {
   private readonly returnedGroups = new Set<string>();
   private changesInFlight = 0;
   private skippedAt = -Infinity;
+  private wasClaimFull = false;
   private changesTimer: NodeJS.Timeout | undefined;
 
   constructor(
@@ -103,6 +104,7 @@ export class LaneStore extends JobStore {
     const began = Date.now();
     await this.sorter.catchUp();
     const { claimed, reclaimed, nextMs } = await this.claimLanes(claim, limit, maxBytes);
+    this.wasClaimFull = claimed.length >= limit;
     const rows = await this.read(claimed, claim);
     const jobs = rows.map((row) => {
       const job = this.toJob(Object.assign(row, { was_claimed: Number(reclaimed.includes(row.id)) }), claim);
@@ -139,7 +141,9 @@ export class LaneStore extends JobStore {
 
   private noteChange(groups: Set<string>, group: string): void {
     groups.add(group);
-    this.changesTimer ??= setTimeout(() => void this.sendChanges(), groupChangesMs).unref();
+    // With a rate limit, the group gets no turn until the start of its handler is reported.
+    const ms = this.wasClaimFull && !this.starts ? groupChangesMs.afterFullClaim : groupChangesMs.usual;
+    this.changesTimer ??= setTimeout(() => void this.sendChanges(), ms).unref();
   }
 
   /** Sends the changed groups as a claim of no jobs. An error is ignored, because the next real claim reports an outage. */
