@@ -186,7 +186,8 @@ export const prepareSchema = async <Tx>(
   const version = await readSchemaVersion(run);
   const isBehind = version < schemaVersions.length;
   const missing = isBehind ? [] : await findMissing(run);
-  if (options.migrate !== false && (isBehind || canRestore(version, missing))) await migrateDatabase(options.database, signal, onWait);
+  if (options.migrate !== false && (isBehind || canRestore(version, missing)))
+    await migrateDatabase(options.database, signal, onWait);
   else if (!isBehind) expectWhole(version, missing);
   else
     throw new Error(

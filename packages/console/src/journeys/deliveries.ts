@@ -108,7 +108,7 @@ export const readHandled = async (
 
 /**
  * Finds the events that an instance has claimed from a queue in PostgreSQL. Jobs have no index by event id, so this searches only where claimed
- * jobs can be: among the oldest jobs of each consumer, the jobs whose group has its turn, and the first events of held subjects.
+ * jobs can be: among the oldest jobs of each consumer, the jobs that a lane lists as running, and the first events of held subjects.
  */
 export const readRunning = async (
   database: ServiceDatabase,
@@ -116,11 +116,16 @@ export const readRunning = async (
 ): Promise<readonly Pick<Handled, 'consumer' | 'id'>[]> => {
   const columns = await database.columnsOf('eventing.jobs');
   if (!columns.includes('turn')) return [];
+  // Before version 7 of the schema, lanes list no jobs, but every job that they claim has a turn. The lanes with priority 10 hold timers.
+  const hasLanes = (await database.columnsOf('eventing.group_lanes')).length > 0;
+  const isRunningInLane = hasLanes
+    ? `id = any (array(select unnest(running) from eventing.group_lanes where consumer = consumers.consumer and priority < 10)::uuid[])`
+    : 'consumer = consumers.consumer and turn is not null';
   return database.query({
     text: `select consumer, event_id as id from eventing.consumers, lateral (
              (select event_id, claimed_until from eventing.jobs where consumer = consumers.consumer and key is null order by due, id limit 1000)
              union all
-             (select event_id, claimed_until from eventing.jobs where consumer = consumers.consumer and turn is not null limit 1000)
+             (select event_id, claimed_until from eventing.jobs where ${isRunningInLane} and claimed_until > now() limit 1000)
              union all
              select event_id, due as claimed_until from eventing.held_subjects join eventing.held_events on subject_id = id and position = head
              where consumer = consumers.consumer and (source, subject) in (select * from unnest($3::text[], $4::text[])) and claim is not null) job

@@ -2,6 +2,8 @@ import { once } from 'node:events';
 import type { AuditEntry, JobList } from '@ordermill/contracts/library';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
+import { ServiceDatabase } from '../../src/database/service-database.js';
+import { readRunning } from '../../src/journeys/deliveries.js';
 import type { TestConsole } from '../support/console.js';
 import { openTeam, type Service, type Team } from '../support/team.js';
 
@@ -86,5 +88,17 @@ describe('Jobs in the console', () => {
     expect([await cancel('sync', 'quick'), await cancel('sync', 'typo')]).to.deep.equal(['job_not_found', 'job_not_found']);
     expect(await cancel('mail', 'any')).to.equal('job_not_tracked');
     expect(await read('mail')).to.deep.equal({ tracked: false, running: 0, waiting: 0, groups: [], data: [] });
+  });
+
+  it('finds a running job for its journey, also behind the backlog of another group', async () => {
+    const backlog = Array.from({ length: 1_002 }, (_, index) => [`big${index}`, `big${index}`, 'big'] as const);
+    await publish('file.added', backlog);
+    await publish('file.added', [['small', 'small', 'small']]);
+    await until(() => started.includes('small'));
+    const database = new ServiceDatabase('billing', team.pool.options.connectionString ?? '');
+    const events = ['small', 'big1001'].map((id) => ({ source: '/billing', id, subject: id }));
+    const running = await readRunning(database, events).finally(() => database.close());
+    await eventing.stop({ timeoutMs: 0 });
+    expect(running).to.deep.equal([{ consumer: 'billing.convert', id: 'small' }]);
   });
 });

@@ -200,7 +200,7 @@ export class LaneStore extends JobStore {
     const rows = await this.query<LaneRow>(
       'read',
       `select coalesce(key, id::text) as key, id::text as id, ${microsecondsOf('due')} as due, rounds, postponed as state,
-         ${millisecondsOf('first_failed_at')} as failed, encode(body, 'base64') as body, envelope, group_key, turn::text as turn
+         ${millisecondsOf('first_failed_at')} as failed, encode(body, 'base64') as body, envelope, group_key, coalesce(turn, id)::text as turn
        from eventing.jobs where id = any (${arrayIn('$1', 'uuid')}) and claim = $2::text::uuid`,
       [arrayOf(ids), claim],
     );

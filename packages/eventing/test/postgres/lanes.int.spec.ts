@@ -74,6 +74,25 @@ describe('The claim of lanes', () => {
     }),
   );
 
+  for (const [kind, request, withTurn] of [
+    ['without limits', { max_per_turn: 2 }, 0],
+    ['one by one under a limit', { max_running: 2 }, 0],
+    ['as a batch under a limit', { max_running: 1, max_per_turn: 2 }, 2],
+  ] as const)
+    it(
+      `${withTurn ? 'writes the' : 'writes no'} turn into jobs that it claims ${kind}, and still counts them`,
+      withServices(async (services) => {
+        for (let round = 0; round < 2; round += 1) await addJobs(services, ['a'], 0);
+        expect(await claim(services, request)).to.equal(2);
+        expect(await countOf(services, 'jobs where turn is not null')).to.equal(withTurn);
+
+        await addJobs(services, ['a'], 0);
+        const turns = withTurn ? 1 : 2;
+        expect(await claim(services, { max_running: turns, freed_groups: ['a'] })).to.equal(0);
+        expect(await claim(services, { max_running: turns + 1, freed_groups: ['a'] })).to.equal(1);
+      }),
+    );
+
   it(
     'spreads its next visits over seconds when many groups wait for one subject',
     withServices(async (services) => {

@@ -29,7 +29,7 @@ const load = (version: string, entry: string): Promise<unknown> =>
   );
 
 /** The library of this checkout, or that of a release. */
-const libraryOf = async (version: string): Promise<typeof Library & typeof Pg> => ({
+export const libraryOf = async (version: string): Promise<typeof Library & typeof Pg> => ({
   ...((await load(version, '@ordermill/eventing')) as typeof Library),
   ...((await load(version, '@ordermill/eventing/pg')) as typeof Pg),
 });

@@ -102,7 +102,11 @@ begin
     end loop;
   end loop;
 
-  turns_by_id := jsonb_object(claimed_ids::text[], claimed_turns::text[]);
+  -- Setting the turn makes PostgreSQL write the job's body and index entries again. So a job without one counts as its own turn, and it is set
+  -- only where that would be wrong: for a timer, whose id can change, for a rate limit, which names the turn, and for a batch under a limit.
+  if request.is_timers or request.spacing_ms is not null or (request.max_running is not null and request.max_per_turn > 1) then
+    turns_by_id := jsonb_object(claimed_ids::text[], claimed_turns::text[]);
+  end if;
   -- A row that was changed or locked meanwhile is not claimed, and its lane finds it again when the claim would have expired.
   update eventing.jobs
   set claim = request.claim, claimed_until = moment + request.lease_ms * interval '1 ms', turn = (turns_by_id ->> id::text)::uuid
@@ -193,7 +197,7 @@ begin
   end if;
 
   select coalesce(array_agg(coalesce(key, id::text)) filter (where claimed_until >= moment), '{}'),
-    coalesce(array_agg(distinct turn) filter (where claimed_until >= moment and turn is not null), '{}'),
+    coalesce(array_agg(distinct coalesce(turn, id)) filter (where claimed_until >= moment), '{}'),
     min(greatest(claimed_until, moment + interval '100 ms')) filter (where claimed_until >= moment),
     min(due) filter (where claimed_until is null or claimed_until < moment)
   into lane.running, lane.turns, lane.first_claim_ends, first_returned
@@ -348,7 +352,7 @@ begin
   skipped := 0;
   for job in
     select ctid, id, coalesce(key, id::text) as name, due, subject, source, event_id, hashtextextended(concat(source, ' ', event_id), 0) as event,
-      turn, claimed_until, octet_length(body) as size
+      coalesce(turn, id) as turn, claimed_until, octet_length(body) as size
     from eventing.jobs
     where consumer = lane.consumer and priority = lane.priority and group_key = lane.group_key and (due, id) >= (look_from, look_from_id)
     order by due, id
@@ -368,7 +372,7 @@ begin
       -- An instance without these options may have claimed the job, or its worker has renewed a claim that had expired.
       if job.name <> all (lane.running) then
         lane.running := lane.running || job.name;
-        lane.turns := array_remove(array_remove(lane.turns, job.turn) || job.turn, null);
+        lane.turns := array_remove(lane.turns, job.turn) || job.turn;
         lane.first_claim_ends := least(lane.first_claim_ends, greatest(job.claimed_until, moment + interval '100 ms'));
       end if;
       continue;

@@ -1,0 +1,2 @@
+-- Schema version 12. It changes no table, so it can be applied beside handlers that run for a long time. It exists to install functions that claim
+-- jobs and store their results at less cost.
