@@ -1,4 +1,4 @@
--- The schema eventing at version 11, for reading. To create or update it, run: npx @ordermill/eventing migrate
+-- The schema eventing at version 12, for reading. To create or update it, run: npx @ordermill/eventing migrate
 --
 -- This file is generated from a migrated database, and its comments come from docs/reference/tables-and-headers.md. To regenerate it, run:
 -- UPDATE_SCHEMA=true npx mocha packages/eventing/test/postgres/schema.int.spec.ts --grep schema.sql
@@ -662,4 +662,4 @@ create constraint trigger on_timer_request after insert on eventing.timer_reques
   when ((new.id <> '00000000-0000-0000-0000-000000000000'::uuid))
   execute function eventing.on_timer_request();
 
-insert into eventing.schema_versions (version) select generate_series(1, 11);
+insert into eventing.schema_versions (version) select generate_series(1, 12);

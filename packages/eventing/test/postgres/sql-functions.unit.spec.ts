@@ -11,6 +11,7 @@ const functionHashes: Readonly<Record<number, string>> = {
   9: 'abab8f2f7f383de4',
   10: '2d6b65e9f979d998',
   11: '2d6b65e9f979d998',
+  12: '1922a7cbf446e5d7',
 };
 
 describe('The database functions', () => {

@@ -8,6 +8,7 @@ import {
   type Queryable,
   runWithoutRows,
   sqlStateOf,
+  type Statement,
   throwOutage,
   throwUnrecorded,
 } from '../../core/database-client.js';
@@ -75,11 +76,7 @@ export class Tracker {
     const { consumer, hasTransaction } = this.options;
     const result = hasTransaction ? this.resultOf(attempt) : undefined;
     const endings = events.filter(isJob).map((event) => ({ event, attempt: attempt.numberOf(event), result }));
-    const record = {
-      name: 'record-handled-jobs',
-      text: runWithoutRows('eventing.record_handled_jobs($1::text, $2::text, $3::text::json)'),
-      values: [consumer, hasTransaction ? 'done' : 'committed', encodeEndings(endings)],
-    };
+    const record = buildRecordStatement(consumer, hasTransaction ? 'done' : 'committed', endings);
     return { statements: [leaveHandlerRole(role), record], explain };
   };
 
@@ -265,6 +262,27 @@ export class Tracker {
     }
   }
 }
+
+const recordOne = runWithoutRows(
+  'eventing.record_handled_job($1::text, $2::text, $3::text, $4::text, $5::integer, $6::text, $7::text, $8::text::jsonb)',
+);
+const recordMany = runWithoutRows('eventing.record_handled_jobs($1::text, $2::text, $3::text::json)');
+
+const buildRecordStatement = (consumer: string, state: string, endings: readonly Ending[]): Statement => {
+  const [first, second] = endings;
+  if (!first || second)
+    return { name: 'record-handled-jobs', text: recordMany, values: [consumer, state, encodeEndings(endings)] };
+  const { event, attempt, result = null } = first;
+  const job = [
+    storable(event.source),
+    storable(event.id),
+    attempt,
+    result,
+    storable(event.subject),
+    JSON.stringify(extensionsOf(event)),
+  ];
+  return { name: 'record-handled-job', text: recordOne, values: [consumer, state, ...job] };
+};
 
 const encodeEndings = (endings: readonly Ending[]): string => {
   const jobs = endings.map(({ event, isSkipped, ...ending }) => ({

@@ -31,7 +31,7 @@ begin
 end $$;
 
 create or replace function eventing.is_cancelled(of_consumer text, of_source text, of_id text) returns boolean
-language plpgsql stable set enable_seqscan = off as $$
+language plpgsql stable set enable_seqscan = off set plan_cache_mode = force_generic_plan as $$
 declare
   known_state text;
 begin

@@ -79,6 +79,31 @@ begin
   return true;
 end $$;
 
+-- Does what record_handled_jobs does, for a single job. Nearly every job has no row yet, and then needs neither JSON nor another function. The rare
+-- cases go to record_handled_jobs: a row or a lock of another transaction, a role to return to, and a transaction that is old enough for a deadlock.
+create or replace function eventing.record_handled_job(of_consumer text, new_state text, of_source text, of_id text, of_attempt integer,
+  of_result text, of_subject text, of_extensions jsonb) returns boolean
+language plpgsql set search_path = pg_catalog, pg_temp set lock_timeout = '250ms' as $$
+declare
+  has_role boolean := coalesce(current_setting('eventing.handler_role', true), '') <> '';
+  is_old boolean := clock_timestamp() - now() > current_setting('deadlock_timeout')::interval - interval '500 milliseconds';
+begin
+  if not has_role and not is_old then
+    begin
+      insert into eventing.job_results (consumer, state, ended_at, source, event_id, attempt, result, subject, extensions)
+      values (of_consumer, new_state, clock_timestamp(), of_source, of_id, of_attempt, of_result, of_subject, of_extensions)
+      on conflict do nothing;
+      if found then
+        return true;
+      end if;
+    exception when lock_not_available then
+      null;
+    end;
+  end if;
+  return eventing.record_handled_jobs(of_consumer, new_state, json_build_array(json_build_object(
+    'source', of_source, 'id', of_id, 'attempt', of_attempt, 'result', of_result, 'subject', of_subject, 'extensions', of_extensions)));
+end $$;
+
 -- Whether one of a JSON list of topic patterns matches a type, as in core/topics.ts. chr(92) is the backslash, which escapes the special
 -- characters of a word.
 create or replace function eventing.matches_patterns(patterns jsonb, type text) returns boolean
