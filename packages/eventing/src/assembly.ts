@@ -18,7 +18,7 @@ import { publishedEvents } from './outbox/retention.js';
 import { crashCounts } from './postgres/crash-counts.js';
 import { TransactionInbox } from './postgres/inbox.js';
 import { migrateDatabase } from './postgres/migrate.js';
-import { canRestore, expectWhole, findMissing } from './postgres/schema-damage.js';
+import { canRestore, findMissing, throwIfDamaged } from './postgres/schema-damage.js';
 import { explainMissingSchema } from './postgres/schema-errors.js';
 import { type Execute, readSchemaVersion, schemaVersions } from './postgres/schema.js';
 import { Transactions } from './postgres/transactions.js';
@@ -188,7 +188,7 @@ export const prepareSchema = async <Tx>(
   const missing = isBehind ? [] : await findMissing(run);
   if (options.migrate !== false && (isBehind || canRestore(version, missing)))
     await migrateDatabase(options.database, signal, onWait);
-  else if (!isBehind) expectWhole(version, missing);
+  else if (!isBehind) throwIfDamaged(version, missing);
   else
     throw new Error(
       `The schema eventing has version ${version}, and ${schemaVersions.length} is needed. Run: ${adviseCommand('migrate')}`,

@@ -12,10 +12,11 @@ interface SchemaObject {
 const describe = ({ kind, name }: SchemaObject): string => `${kind} ${name}`;
 
 /** Rejects when a schema of the newest version, or of a newer one, lacks a table, a type, a function or a trigger. */
-export const checkSchema = async (run: Execute, version: number): Promise<void> => expectWhole(version, await findMissing(run));
+export const checkSchema = async (run: Execute, version: number): Promise<void> =>
+  throwIfDamaged(version, await findMissing(run));
 
 /** Like `checkSchema`, with the result of `findMissing`. */
-export const expectWhole = (version: number, missing: readonly SchemaObject[]): void => {
+export const throwIfDamaged = (version: number, missing: readonly SchemaObject[]): void => {
   const names = missing.map(describe).join(', ');
   if (canRestore(version, missing))
     throw new Error(

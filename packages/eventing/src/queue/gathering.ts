@@ -14,11 +14,14 @@ export class Gathering<Item> {
 
   constructor(private readonly onBatch: (items: readonly Item[]) => void) {}
 
-  /** `unfinished` is the number of jobs that may still join. */
-  join(item: Item, unfinished: number): void {
+  join(item: Item): void {
     this.waiting.push(item);
-    if (this.waiting.length >= unfinished) this.release();
-    else this.timer ??= setTimeout(this.release, Math.min(2 * this.lastSize - 1, longestMs));
+    this.timer ??= setTimeout(this.release, Math.min(2 * this.lastSize - 1, longestMs));
+  }
+
+  /** Call this whenever a job has ended, also if it has not joined. `unfinished` is the number of jobs that may still join. */
+  releaseIfEnough(unfinished: number): void {
+    if (this.waiting.length > 0 && this.waiting.length >= unfinished) this.release();
   }
 
   private readonly release = (): void => {

@@ -45,9 +45,11 @@ interface LaneRow extends JobRow {
 
 /**
  * The next claim tells the database which groups have changed. If no claim comes within this time, the changes are sent
- * alone, because other instances may be waiting for them. After a full claim, they have other jobs, and the next claim is near.
+ * alone, because other instances may be waiting for them.
  */
-const groupChangesMs = { usual: 50, afterFullClaim: 250 };
+const groupChangesMs = 50;
+/** While jobs keep ending after a full claim, the next claim is near. For this long, each of them therefore restarts that wait. */
+const extendsWaitMs = 200;
 /** For this long after a claim has skipped a job, each finished job wakes its group. */
 const skippingMs = 1_000;
 
@@ -67,6 +69,7 @@ export class LaneStore extends JobStore {
   private changesInFlight = 0;
   private skippedAt = -Infinity;
   private wasClaimFull = false;
+  private firstChangeAt = 0;
   private changesTimer: NodeJS.Timeout | undefined;
 
   constructor(
@@ -141,9 +144,11 @@ export class LaneStore extends JobStore {
 
   private noteChange(groups: Set<string>, group: string): void {
     groups.add(group);
-    // With a rate limit, the group gets no turn until the start of its handler is reported.
-    const ms = this.wasClaimFull && !this.starts ? groupChangesMs.afterFullClaim : groupChangesMs.usual;
-    this.changesTimer ??= setTimeout(() => void this.sendChanges(), ms).unref();
+    const now = performance.now();
+    if (!this.changesTimer) this.firstChangeAt = now;
+    this.changesTimer ??= setTimeout(() => void this.sendChanges(), groupChangesMs).unref();
+    // With a rate limit, the group gets no turn until the start of its handler is reported, so that must not wait.
+    if (this.wasClaimFull && !this.starts && now - this.firstChangeAt < extendsWaitMs) this.changesTimer.refresh();
   }
 
   /** Sends the changed groups as a claim of no jobs. An error is ignored, because the next real claim reports an outage. */

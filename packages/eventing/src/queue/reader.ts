@@ -85,7 +85,7 @@ export class QueueReader implements Source {
   private emptyClaims = Infinity;
   private isStarted = false;
   private drained: Promise<void> | undefined;
-  private onEmpty: (() => void) | undefined;
+  private onLastJobEnded: (() => void) | undefined;
 
   constructor(readonly options: QueueReaderOptions) {
     this.claimMs = options.table.claimMs;
@@ -121,7 +121,7 @@ export class QueueReader implements Source {
   drain(): Promise<void> {
     this.stopping.abort();
     this.drained ??= this.options.loop.remove(this, async () => {
-      if (this.jobs.size > 0) await new Promise<void>((resolve) => (this.onEmpty = resolve));
+      if (this.jobs.size > 0) await new Promise<void>((resolve) => (this.onLastJobEnded = resolve));
       await this.store.drain?.();
     });
     return this.drained;
@@ -261,8 +261,9 @@ export class QueueReader implements Source {
     this.unsettled += 1;
     this.store.handled?.(job);
     if (outcome.type !== 'done') void this.settleAlone(job, outcome);
-    else if (this.options.table.isFinishedByHandler) this.end(job, outcome);
-    else this.finished.join(job, this.jobs.size - this.unsettled);
+    else if (this.options.table.isFinishedByHandler) this.forget(job, outcome);
+    else this.finished.join(job);
+    this.finished.releaseIfEnough(this.jobs.size - this.unsettled);
   }
 
   private async complete(jobs: readonly Job[]): Promise<void> {
@@ -272,16 +273,16 @@ export class QueueReader implements Source {
       return;
     }
     await this.repeat(() => this.store.complete(jobs)).catch(this.options.onError);
-    for (const job of jobs) this.end(job, done);
+    for (const job of jobs) this.forget(job, done);
   }
 
   private async settleAlone(job: Job, outcome: Outcome): Promise<void> {
     await this.settleWhenUnlocked(job, outcome).catch(this.options.onError);
-    this.end(job, outcome);
+    this.forget(job, outcome);
   }
 
-  /** Forgets a job whose outcome is stored, or could not be stored. */
-  private end(job: Job, outcome: Outcome): void {
+  /** Call this when the job's outcome is stored, or could not be stored. */
+  private forget(job: Job, outcome: Outcome): void {
     const { loop, onSettled } = this.options;
     this.unsettled -= 1;
     if (outcome.type === 'retry') loop.expect(this, outcome.delay.ms);
@@ -294,7 +295,7 @@ export class QueueReader implements Source {
     onSettled?.(job, outcome);
     this.jobs.delete(job);
     this.bytes.remove(job.message?.body.length ?? 0);
-    if (this.jobs.size === 0) this.onEmpty?.();
+    if (this.jobs.size === 0) this.onLastJobEnded?.();
     loop.wake();
   }
 

@@ -269,8 +269,8 @@ const recordOne = runWithoutRows(
 const recordMany = runWithoutRows('eventing.record_handled_jobs($1::text, $2::text, $3::text::json)');
 
 const buildRecordStatement = (consumer: string, state: string, endings: readonly Ending[]): Statement => {
-  const [first, second] = endings;
-  if (!first || second)
+  const [first] = endings;
+  if (!first || endings.length > 1)
     return { name: 'record-handled-jobs', text: recordMany, values: [consumer, state, encodeEndings(endings)] };
   const { event, attempt, result = null } = first;
   const job = [

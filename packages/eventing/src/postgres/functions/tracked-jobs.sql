@@ -79,8 +79,8 @@ begin
   return true;
 end $$;
 
--- Does what record_handled_jobs does, for a single job. Nearly every job has no row yet, and then needs neither JSON nor another function. The rare
--- cases go to record_handled_jobs: a row or a lock of another transaction, a role to return to, and a transaction that is old enough for a deadlock.
+-- Does what record_handled_jobs does, for a single job. Nearly every job has no row yet, and then needs neither JSON nor another function. It calls
+-- record_handled_jobs if the row exists or is locked, if the handler has changed its role, or if the transaction has run for nearly `deadlock_timeout`.
 create or replace function eventing.record_handled_job(of_consumer text, new_state text, of_source text, of_id text, of_attempt integer,
   of_result text, of_subject text, of_extensions jsonb) returns boolean
 language plpgsql set search_path = pg_catalog, pg_temp set lock_timeout = '250ms' as $$
