@@ -1,13 +1,12 @@
 import type { Problem } from '@ordermill/eventing';
-import { defaultRetryPolicy, hasReplyCode, queuesOf, withDeadline } from '@ordermill/eventing/internal';
+import { defaultRetryPolicy, hasReplyCode, queuesOf } from '@ordermill/eventing/internal';
 import type { Broker, QueueStatus } from '../queues/broker.js';
 import { replyCodes, withConnection } from './connection.js';
 import { RabbitMqDeadLetters } from './dead-letters.js';
 import { PublishProbe } from './publish-probe.js';
-import { countsOf, hiddenCounts } from './queue-reader.js';
+import { countsOf, hiddenCounts, recount } from './queue-reader.js';
 
 const countedForMs = 30_000;
-const confirmTimeoutMs = 10_000;
 
 export class RabbitMqBroker implements Broker {
   readonly deadLetters: RabbitMqDeadLetters;
@@ -35,10 +34,24 @@ export class RabbitMqBroker implements Broker {
     running: readonly string[] = [],
   ): Promise<ReadonlyMap<string, readonly QueueStatus[]>> {
     const found = await this.readQueues(services, delays, { mayReadLetters: true, running });
-    const confirmed = [...found].map(async ([service, queues]) => {
-      return [service, await Promise.all(queues.map((queue) => this.confirmEmpty(service, queue)))] as const;
+    const doubtful = this.chooseDoubtful([...found.values()].flat());
+    const counts = await recount(this.urls, doubtful);
+    for (const [queue, count] of counts) this.counted.set(queue, { at: Date.now(), count });
+    const confirm = (status: QueueStatus): QueueStatus => {
+      const ready = doubtful.includes(status.queue) ? counts.get(status.queue) : status.ready;
+      return ready === undefined ? { ...status, unknown: true } : { ...status, ready };
+    };
+    return new Map([...found].map(([service, queues]) => [service, queues.map(confirm)]));
+  }
+
+  /** For each of these running consumers that lacks a queue, the name of one such queue. */
+  async findMissing(running: readonly string[]): Promise<readonly { readonly service: string; readonly queue: string }[]> {
+    if (running.length === 0) return [];
+    const found = await this.readQueues(running, new Map(running.map((name) => [name, []])), { mayReadLetters: false, running });
+    return [...found].flatMap(([service, queues]) => {
+      const missing = queues.findLast(({ unknown }) => unknown);
+      return missing ? [{ service, queue: missing.queue }] : [];
     });
-    return new Map(await Promise.all(confirmed));
   }
 
   /** As `queues` for one running consumer, but it never reads a message, and leaves out the queues whose lengths it may not ask for. */
@@ -61,7 +74,7 @@ export class RabbitMqBroker implements Broker {
           return { queue, role, ready, consumers: counts.consumerCount };
         }
         if (role !== 'dead letters' || !mayReadLetters) return undefined;
-        return { queue, role, ready: await this.countLetters(service), consumers: 0 };
+        return { queue, role, ready: await this.countLetters(service, queue), consumers: 0 };
       };
       const found = new Map<string, readonly QueueStatus[]>();
       for (const service of services) {
@@ -81,25 +94,31 @@ export class RabbitMqBroker implements Broker {
     });
   }
 
-  /** RabbitMQ also answers 0 for a queue without a leader, and while another console reads it. Only a read shows that it is empty. */
-  private async confirmEmpty(service: string, status: QueueStatus): Promise<QueueStatus> {
-    if (status.role !== 'dead letters' || status.unknown) return status;
-    // A kept count that disagrees with RabbitMQ is out of date.
-    if (this.counted.get(service)?.count !== status.ready) this.counted.delete(service);
-    if (status.ready > 0) return status;
-    const ready = await withDeadline(this.countLetters(service), confirmTimeoutMs, () => undefined).catch(() => undefined);
-    return ready === undefined ? { ...status, unknown: true } : { ...status, ready };
+  /** The dead-letter queues that look empty, unless that was confirmed just now. */
+  private chooseDoubtful(statuses: readonly QueueStatus[]): readonly string[] {
+    const doubtful: string[] = [];
+    for (const { queue, role, ready, unknown } of statuses) {
+      if (role !== 'dead letters' || unknown || this.recentCountOf(queue) === ready) continue;
+      this.counted.delete(queue);
+      if (ready === 0) doubtful.push(queue);
+    }
+    return doubtful;
+  }
+
+  private recentCountOf(queue: string): number | undefined {
+    const last = this.counted.get(queue);
+    return last && Date.now() - last.at < countedForMs ? last.count : undefined;
   }
 
   /** Counting by reading is a delivery of every letter, so a count is kept for 30 seconds. */
-  private async countLetters(service: string): Promise<number> {
-    const last = this.counted.get(service);
-    if (last && Date.now() - last.at < countedForMs) return last.count;
+  private async countLetters(service: string, queue: string): Promise<number> {
+    const recent = this.recentCountOf(queue);
+    if (recent !== undefined) return recent;
     let count = 0;
     await this.deadLetters.read(service, () => {
       count += 1;
     });
-    this.counted.set(service, { at: Date.now(), count });
+    this.counted.set(queue, { at: Date.now(), count });
     return count;
   }
 }

@@ -95,4 +95,4 @@ const lockedMessage = (name: string): string =>
 
 export const describeMissing = (queue: string): string =>
   `RabbitMQ has no queue ${queue}, although its consumer is running. ` +
-  'Check that the console and the service use the same virtual host, and that every node has joined the cluster.';
+  'Check that the console and the service use the same virtual host and namespace, and that every node has joined the cluster.';

@@ -1,12 +1,14 @@
 import { hasReplyCode, namesOf } from '@ordermill/eventing/internal';
 import { DomainError } from '@ordermill/kernel';
 import type { ConsumeMessage } from 'amqplib';
+import type { ServiceDatabase } from '../database/service-database.js';
 import {
   ChosenLetters,
   type DeadLetter,
   DeadLetters,
   type LetterOutcome,
   type LetterSelection,
+  serviceOf,
 } from '../dead-letters/dead-letters.js';
 import { describeMissing, replyCodes, unavailable } from './connection.js';
 import { sendCopies } from './copies.js';
@@ -26,8 +28,8 @@ interface SharedRead {
 
 /** Dead letters in the queues `NAMESPACE.SERVICE.dlq`. */
 export class RabbitMqDeadLetters extends DeadLetters {
-  /** The console sets this. Only a consumer that is not running can do without a dead-letter queue. */
-  isRunning: (consumer: string) => Promise<boolean> = () => Promise.resolve(false);
+  /** Each open console adds its databases, which know whether a consumer is running and so must have a dead-letter queue. */
+  readonly databases = new Set<ServiceDatabase>();
   /** Reads that have not started, by service. */
   private readonly waiting = new Map<string, SharedRead>();
   private readonly limits = new Map<string, DeliveryLimit>();
@@ -124,7 +126,8 @@ export class RabbitMqDeadLetters extends DeadLetters {
   /** A service without handlers has no queues, and neither has a retired consumer. */
   private async allowMissingQueue(service: string, error: unknown): Promise<void> {
     if (!hasReplyCode(error, replyCodes.notFound)) throw error;
-    if (await this.isRunning(service))
+    const database = [...this.databases].find((each) => each.service === serviceOf(service));
+    if ((await database?.consumersOnBroker())?.includes(service))
       throw new DomainError('unavailable', 'broker_unavailable', describeMissing(this.limitOf(service).queue));
   }
 }

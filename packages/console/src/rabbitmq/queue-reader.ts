@@ -1,7 +1,7 @@
 // AMQP cannot browse a queue. So a reader receives all messages without acknowledging them, and then closes its channel, which returns them to
 // the queue. Meanwhile nobody else can see them, so readers take turns.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { closeChannel, RenewableChannel } from '@ordermill/eventing/internal';
+import { closeChannel, RenewableChannel, withDeadline } from '@ordermill/eventing/internal';
 import type { Channel, ChannelModel, ConsumeMessage, Replies } from 'amqplib';
 import { busy, lock, replyCodes, unavailable, unlessReply, withConnection } from './connection.js';
 import type { DeliveryLimit, Purpose } from './delivery-limit.js';
@@ -13,7 +13,7 @@ export interface QueueReader {
   remove(message: ConsumeMessage): void;
 }
 
-const milliseconds = { noMessage: 10_000, settle: 100, return: 15_000, poll: 25 };
+const milliseconds = { noMessage: 10_000, settle: 100, return: 15_000, recount: 10_000, poll: 25 };
 const maxPrefetch = 65_535;
 
 /** How many messages the readers of this process hide, by queue. RabbitMQ does not count them as ready. */
@@ -83,6 +83,40 @@ export const countsOf = async (model: ChannelModel, queue: string): Promise<Repl
   const counts = await channel.run((open) => open.checkQueue(queue)).catch(unlessReply(replyCodes.accessRefused));
   await channel.close();
   return counts;
+};
+
+/**
+ * Counts queues that look empty, because RabbitMQ also answers 0 for a queue without a leader, and while another console reads it. Leaves out
+ * the queues that could not be counted in time.
+ */
+export const recount = async (urls: readonly string[], queues: readonly string[]): Promise<ReadonlyMap<string, number>> => {
+  const counts = new Map<string, number>();
+  const deadline = performance.now() + milliseconds.recount;
+  const countTogether = (some: readonly string[]): Promise<unknown> =>
+    withConnection(urls, (model) => {
+      const counting = some.map(async (queue) => counts.set(queue, await countInTurn(model, queue)));
+      return withDeadline(Promise.all(counting), Math.max(0, deadline - performance.now()), () => undefined);
+    });
+  // An account may have few connections, so the queues share one. But the failure of one queue can end it, and the others then need their own.
+  const countRest = () => Promise.allSettled(queues.filter((queue) => !counts.has(queue)).map((queue) => countTogether([queue])));
+  if (queues.length > 0) await countTogether(queues).catch(countRest);
+  return counts;
+};
+
+/** Asks for a message only if the queue still looks empty, because deliveries count towards a delivery limit. `get` waits for the leader. */
+const countInTurn = async (model: ChannelModel, queue: string): Promise<number> => {
+  const isLocked = await lock(model, `${queue}.operator`);
+  const channel = new RenewableChannel(model);
+  let count = (await countsOf(model, queue))?.messageCount ?? 0;
+  const first = count === 0 && (await channel.run((open) => open.get(queue)).catch(unlessReply(replyCodes.accessRefused)));
+  if (first) {
+    count = first.fields.messageCount + 1;
+    await channel.close();
+    await untilReturned(model, queue, count);
+  }
+  if (isLocked) await channel.run((open) => open.deleteQueue(`${queue}.operator`));
+  await channel.close();
+  return count;
 };
 
 /** The queues that this process reads without a lock. */

@@ -170,12 +170,14 @@ const problemsOfConsumers = async (database: ServiceDatabase, namespace: string)
 
 /** The list of queues reports a broker that does not answer, which must not hide the problems in the database. */
 const missingQueues = async (database: ServiceDatabase, broker: RabbitMqBroker): Promise<readonly SystemProblem[]> => {
-  const check = async (service: string): Promise<readonly SystemProblem[]> => {
-    const queues = await withDeadline(broker.lengths(service, []), 10_000, () => []).catch(() => []);
-    const missing = queues.findLast(({ unknown }) => unknown);
-    return missing ? [{ service, code: 'queue_missing', severity: 'error', message: describeMissing(missing.queue) }] : [];
-  };
-  return (await Promise.all((await database.consumersOnBroker()).map(check))).flat();
+  const finding = broker.findMissing(await database.consumersOnBroker());
+  const missing = await withDeadline(finding, 10_000, () => []).catch(() => []);
+  return missing.map(({ service, queue }) => ({
+    service,
+    code: 'queue_missing',
+    severity: 'error',
+    message: describeMissing(queue),
+  }));
 };
 
 /** For a console without a broker, after a service has changed to RabbitMQ. */

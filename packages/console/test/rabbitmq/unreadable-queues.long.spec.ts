@@ -81,6 +81,16 @@ describe('Queues that the console cannot read', () => {
     expect(await listUnknown(misled)).to.deep.equal([]);
   });
 
+  it('are judged by the right database if consoles share a broker', async () => {
+    await makeDeadLetter();
+    await ageInstances();
+    const other = await openConsole({ databases: { crm: system.pools.crm.options.connectionString ?? '' }, broker: emptyBroker });
+    const whileOpen = await misled.call('GET', '/dead-letters');
+    await other.close();
+    for (const { body } of [whileOpen, await misled.call('GET', '/dead-letters')])
+      expect(body).to.deep.include({ unavailable: ['mail.send'] });
+  });
+
   it('are no evidence of a loss, which is still found once they are back', async () => {
     await makeDeadLetter();
     expect(await system.findLost()).to.deep.equal([]);
