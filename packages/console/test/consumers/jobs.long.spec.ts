@@ -97,7 +97,8 @@ describe('Jobs in the console', () => {
     await until(() => started.includes('small'));
     const database = new ServiceDatabase('billing', team.pool.options.connectionString ?? '');
     const events = ['small', 'big1001'].map((id) => ({ source: '/billing', id, subject: id }));
-    const running = await readRunning(database, events).finally(() => database.close());
+    const running = await readRunning(database, events);
+    await database.close();
     await eventing.stop({ timeoutMs: 0 });
     expect(running).to.deep.equal([{ consumer: 'billing.convert', id: 'small' }]);
   });
