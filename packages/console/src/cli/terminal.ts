@@ -44,13 +44,13 @@ export const warnUnavailable = (terminal: Pick<Terminal, 'stderr'>, services: re
   if (services.length > 0) warn(terminal, `No answer from ${services.join(', ')}: the result is incomplete.`);
 };
 
-interface Unread {
+interface UnreadServices {
   readonly unavailable: readonly string[];
   readonly reasons?: readonly string[] | undefined;
 }
 
 /** Fails a command whose result lacks the data of some services. Call it after printing what was read. */
-export const expectAllRead = ({ unavailable, reasons = [] }: Unread): void => {
+export const expectAllRead = ({ unavailable, reasons = [] }: UnreadServices): void => {
   if (unavailable.length > 0)
     throw new CommandFailure([`No answer from ${unavailable.join(', ')}: the result is incomplete.`, ...reasons].join('\n'));
 };
@@ -58,7 +58,7 @@ export const expectAllRead = ({ unavailable, reasons = [] }: Unread): void => {
 /** Prints a list of the API as a table, or that it is empty. Fails if the list is incomplete. */
 export const printList = (
   session: Terminal & { readonly json: boolean },
-  list: Unread & { readonly data: readonly unknown[]; readonly nextCursor?: string | null },
+  list: UnreadServices & { readonly data: readonly unknown[]; readonly nextCursor?: string | null },
   what: string,
   table: readonly string[],
   noun = what,

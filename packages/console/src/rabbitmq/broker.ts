@@ -82,7 +82,7 @@ export class RabbitMqBroker implements Broker {
         const read = queues.map(({ name, role }) =>
           statusOf(service, name, role).catch((error: unknown) => {
             if (!hasReplyCode(error, replyCodes.notFound)) throw error;
-            // A deploy can change the retry delays, so a missing retry queue means nothing.
+            // A deploy can change the retry delays, so a missing retry queue is no problem.
             const isNeeded = running.includes(service) && role !== 'retry';
             return isNeeded ? { queue: name, role, ready: 0, consumers: 0, unknown: true } : undefined;
           }),

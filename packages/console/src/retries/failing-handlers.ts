@@ -59,13 +59,13 @@ const hasFailedRecently = async (
   consumer: string,
   delays: readonly number[],
 ): Promise<boolean> => {
-  const longestDelays = delays.map((ms) => ms * (1 + defaultRetryPolicy.jitter));
+  const maxDelays = delays.map((ms) => ms * (1 + defaultRetryPolicy.jitter));
   for (const { rows } of stores) {
     const waiting = `select * from (${rows}) retry where indexed_due > now() - interval '2 minutes' order by indexed_due`;
     const text = `select 1 from (${firstRows(waiting, maxCounted)}) waiting
                   where not is_running
                     and greatest(first_failed_at, due - ($2::float8[])[deliveries] * interval '1 ms') > now() - interval '2 minutes' limit 1`;
-    const found = await database.queryOptional({ text, values: [consumer, longestDelays] }).catch(withoutAccess);
+    const found = await database.queryOptional({ text, values: [consumer, maxDelays] }).catch(withoutAccess);
     if (found.length > 0) return true;
   }
   return false;

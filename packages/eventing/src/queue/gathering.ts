@@ -1,4 +1,4 @@
-const longestMs = 50;
+const maxWaitMs = 50;
 
 /**
  * Lets finished jobs wait for each other, so that one statement completes many. The wait is about 2 ms per job of the previous
@@ -16,7 +16,7 @@ export class Gathering<Item> {
 
   join(item: Item): void {
     this.waiting.push(item);
-    this.timer ??= setTimeout(this.release, Math.min(2 * this.lastSize - 1, longestMs));
+    this.timer ??= setTimeout(this.release, Math.min(2 * this.lastSize - 1, maxWaitMs));
   }
 
   /** Call this whenever a job has ended, also if it has not joined. `unfinished` is the number of jobs that may still join. */
