@@ -147,7 +147,10 @@ export const deadLetterGroup = z.object({
   lastFailedAt: timestamp,
 });
 
-const whyUnavailable = z.array(z.string()).optional().meta({ description: 'Why the `unavailable` services could not be read.' });
+const whyUnavailable = z
+  .array(textLike('These dead letters are locked.'))
+  .optional()
+  .meta({ description: 'Why the `unavailable` services could not be read.' });
 export const deadLetterGroups = z.object({ data: z.array(deadLetterGroup), unavailable, reasons: whyUnavailable });
 
 const redriveOneResponse = z.object({ id: letterId, status: z.literal('redriven') });
