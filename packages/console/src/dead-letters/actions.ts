@@ -57,7 +57,7 @@ export class DeadLetterActions {
   async list({ service, limit, ...conditions }: DeadLetterListQuery, after: Cursor | undefined) {
     const keepNewest = (all: readonly DeadLetterSummary[]): DeadLetterSummary[] => all.toSorted(newestFirst).slice(0, limit + 1);
     let letters: DeadLetterSummary[] = [];
-    const unread = await this.read(service, conditions, (letter) => {
+    const unread = await this.readWithReasons(service, conditions, (letter) => {
       const isOnEarlierPage = after !== undefined && newestFirst({ failedAt: after.time, id: after.key }, letter) >= 0;
       if (isOnEarlierPage) return;
       letters.push(summaryOf(letter));
@@ -70,7 +70,7 @@ export class DeadLetterActions {
   /** Letters with the same cause, the largest group first. */
   async groups({ service, ...conditions }: DeadLetterConditions) {
     const groups = new Map<string, ReturnType<typeof newGroup>>();
-    const unread = await this.read(service, conditions, (letter) => {
+    const unread = await this.readWithReasons(service, conditions, (letter) => {
       const key = JSON.stringify([letter.service, letter.type, letter.reason, causeOf(letter.error)]);
       const group = groups.get(key) ?? newGroup(letter);
       groups.set(key, group);
@@ -165,7 +165,11 @@ export class DeadLetterActions {
   }
 
   /** Visits the matching letters of all services, or of one. Resolves with the consumers that could not be read, and rejects if nothing could. */
-  async read(service: string | undefined, conditions: Conditions, visit: (letter: DeadLetter) => void) {
+  async read(service: string | undefined, conditions: Conditions, visit: (letter: DeadLetter) => void): Promise<string[]> {
+    return (await this.readWithReasons(service, conditions, visit)).unavailable;
+  }
+
+  private async readWithReasons(service: string | undefined, conditions: Conditions, visit: (letter: DeadLetter) => void) {
     const matches = buildMatcher(conditions);
     const owners = await selectOwners(this.options.databases, { service, consumer: conditions.consumer });
     const readStore = async (store: DeadLetters, consumer: string): Promise<ReadFailure | undefined> => {

@@ -110,7 +110,7 @@ class Job {
   async recountFailedAgain(): Promise<void> {
     this.recountedAt = Date.now();
     let failedAgain = 0;
-    const { unavailable } = await this.actions.read(this.selection.service, {}, (letter) => {
+    const unavailable = await this.actions.read(this.selection.service, {}, (letter) => {
       if (this.hasFailedAgain(letter)) failedAgain += 1;
     });
     if (unavailable.length === 0 || failedAgain > this.state.failedAgain) this.state = { ...this.state, failedAgain };

@@ -319,7 +319,7 @@ export class QueueReader implements Source {
   private apply(job: Job, outcome: Outcome): Promise<unknown> {
     const { store } = this;
     const { message } = job;
-    if (outcome.type === 'done') return this.repeat(() => store.complete([job]));
+    if (outcome.type === 'done') return this.repeat(() => store.complete(job));
     if (outcome.type === 'release' || !message) {
       const postponement = outcome.type === 'release' ? outcome.postponement : undefined;
       const state = stateOf({ attempts: message?.attempts, postponed: (postponement ?? message)?.postponed });
@@ -355,7 +355,7 @@ export class QueueReader implements Source {
     const isOurs = await write(() => store.defer({ ...countedFailure, ms: claimMs, keepsClaim: true, letterId }));
     if (!isOurs) return undefined;
     if (beforeDeadLetter && !(await write(() => beforeDeadLetter(message, failure))))
-      return this.repeat(() => store.complete([job]));
+      return this.repeat(() => store.complete(job));
     // In the usual case, one statement replaces the job with its dead letter. Otherwise the letter is stored first, and then the row is
     // held (if it names the letter) or completed.
     if (!letterId && !broker?.park) return this.excluding(write(() => store.deadLetter({ job, message, failure })));
@@ -369,7 +369,7 @@ export class QueueReader implements Source {
     );
     return letterId
       ? write(() => store.defer({ ...stateAndError, ms: Infinity, letterId }))
-      : this.repeat(() => store.complete([job]));
+      : this.repeat(() => store.complete(job));
   }
 
   /** Like `repeat`, and `problems` shows it while the failure cannot be stored. */

@@ -150,12 +150,12 @@ export class JobStore {
     await this.query('renew', text, [this.owner, toClaimsJson(jobs), claimMs]);
   }
 
-  /** Removes jobs whose handlers have succeeded, unless their claims were lost. */
-  readonly complete = batched(async (lists: readonly (readonly Job[])[]) => {
+  /** Removes one job or several whose handlers have succeeded, unless their claims were lost. */
+  readonly complete = batched(async (jobs: readonly (Job | readonly Job[])[]) => {
     const text = `select count(*)::integer as finished, ${skipDiskFlush} as setting
       from eventing.finish_${this.options.table.functions}($1::text,
         array(select job from json_populate_recordset(null::eventing.held_job, $2::text::json) job))`;
-    await this.query('complete', text, [this.owner, toClaimsJson(lists.flat())]);
+    await this.query('complete', text, [this.owner, toClaimsJson(jobs.flat())]);
     return [];
   });
 
