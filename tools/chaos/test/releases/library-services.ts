@@ -114,7 +114,11 @@ export const startWorker = async (version: string, pool: pg.Pool, { broker, name
   const { createEventing, fromPg, RetryAfter } = await libraryOf(version);
   const database = fromPg(pool);
   const errors: string[] = [];
-  const onError = (error: unknown) => void (String(error).includes(heldError) || errors.push(`${version}: ${String(error)}`));
+  let hasBrokerCrashedChannel = false;
+  const onError = (error: unknown): void => {
+    if (isInternalErrorOfBroker(error)) hasBrokerCrashedChannel = true;
+    if (!String(error).includes(heldError)) errors.push(`${version}: ${String(error)}`);
+  };
   const eventing = createEventing({ service: 'worker', namespace, database, broker, retry, onError });
 
   const record = async (tx: pg.PoolClient, name: string): Promise<void> => {
@@ -165,8 +169,14 @@ export const startWorker = async (version: string, pool: pg.Pool, { broker, name
 
   instances.get(pool)?.push(eventing);
   await eventing.start();
+  // The first instance creates its queues on two connections at once. If one consumes from a queue that the other is still creating,
+  // RabbitMQ 3.10 closes the connection with an internal error. The start then reports the interrupted steps, and repeats them.
+  if (hasBrokerCrashedChannel) errors.length = 0;
   return { eventing, errors, publish, schedule, cancel, addWork };
 };
+
+const isInternalErrorOfBroker = (error: unknown): boolean =>
+  error instanceof Error && String(error.cause).includes('541 (INTERNAL-ERROR)');
 
 export type Worker = Awaited<ReturnType<typeof startWorker>>;
 
