@@ -27,7 +27,7 @@ import { FollowDispute } from './application/follow-dispute.js';
 import { FollowPayment } from './application/follow-payment.js';
 import { FollowVoucher } from './application/follow-voucher.js';
 import { FulfilOrder } from './application/fulfil-order.js';
-import { ShipOrderAfterLostDisputes } from './application/legacy/lost-disputes.js';
+import { AdvanceOrder } from './application/legacy/advance-order.js';
 import { ManageOrder } from './application/manage-order.js';
 import { OrderSteps } from './application/order-steps.js';
 import { PlaceOrder } from './application/place-order.js';
@@ -76,8 +76,9 @@ export const plainOrderModule = defineService<OrderSettings>({
     use(FollowVoucher, OrderSteps, CancelOrder);
     use(FollowApproval, OrderSteps, ApprovalAnswers);
     use(OrderSteps, OrderRepository, Clock);
-    // This subclass also keeps back the goods of an order that lost a dispute under an earlier release.
-    provide(ShipOrder, ShipOrderAfterLostDisputes, OrderRepository, Clock, ShopRules, PaymentSummaries);
+    // This subclass also keeps back the goods of an order that lost a dispute under an earlier release, and has the methods that a team's
+    // subclass of `FulfilOrder` may call.
+    provide(ShipOrder, AdvanceOrder, OrderRepository, Clock, ShopRules, PaymentSummaries);
 
     // Parts of the adapters
     use(OrderKeys, Database, PaymentSummaries);
@@ -105,6 +106,6 @@ export const plainOrderModule = defineService<OrderSettings>({
   },
 });
 
-// The call keeps the subclasses and replacements of earlier releases working. For example, it wraps the repository, to add the approval holds
-// that an old subclass of `PlaceOrder` leaves out. A shop that replaces nothing behaves as the module above says.
+// Every shop runs this module. The call binds the exported subclasses of four use cases and of `LiveUpdates`, and wraps the repository and the
+// timeline, so that programs for earlier releases keep working. Each class still gets the arguments that its line above names.
 export const orderModule = withReleasedClasses(plainOrderModule);

@@ -5,12 +5,14 @@ import { Clock, IdGenerator } from '@ordermill/kernel';
 import { ReplacedBindings, type Resolve, type Token, wireService, type Wiring } from '@ordermill/service-kit';
 import { expect } from 'chai';
 import sinon from 'sinon';
+import { PostgresOrderChanges } from '../../src/adapters/postgres/changes/order-changes.js';
 import { PostgresOrderRepository } from '../../src/adapters/postgres/order-repository.js';
 import { FollowDispute } from '../../src/application/follow-dispute.js';
 import { FollowPayment } from '../../src/application/follow-payment.js';
 import { FollowVoucher } from '../../src/application/follow-voucher.js';
 import { PlaceOrder as PlainPlaceOrder } from '../../src/application/place-order.js';
 import { TimelineRecorder } from '../../src/application/ports/history.js';
+import { ShipOrder } from '../../src/application/ship-order.js';
 import { holdReasonOf, pendingApprovalsOf } from '../../src/domain/holds.js';
 import * as exported from '../../src/index.js';
 import {
@@ -110,6 +112,19 @@ describe('The classes that the order core exports', () => {
     await get(TimelineRecorder).record({ subject: 'o1', source: '/payment', sequence: '1' });
     expect([cancelOrder.afterFailure.callCount, cancelOrder.afterRefund.callCount]).to.deep.equal([2, 1]);
     expect(timeline.record.callCount).to.equal(1);
+  });
+
+  it('get the arguments that the lines of the module name', async () => {
+    const shipOrder = sinon.createStubInstance(ShipOrder);
+    const changes = sinon.createStubInstance(PostgresOrderChanges);
+    const get = wireShop(({ value }) => {
+      value(ShipOrder, shipOrder);
+      value(PostgresOrderChanges, changes);
+    });
+    await get(FulfilOrder).send({ orderId: newId(), requestedBy: 'depot' });
+    expect(shipOrder.send.callCount).to.equal(1);
+    get(LiveUpdates).start(() => undefined);
+    expect(changes.reportErrorsTo.callCount).to.equal(1);
   });
 
   it('tell the portal of custom rules if the policy or PlaceOrder is replaced', async () => {

@@ -2,6 +2,7 @@ import type { HistoryEntry } from '@ordermill/contracts';
 import type { PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
 import type { Safeguards } from '../../application/legacy/use-cases.js';
 import { type PaymentSummaries, type ReceivedEvent, Timeline, type TimelineRecorder } from '../../application/ports/history.js';
+import type { OrderChanges } from '../../application/ports/order-changes.js';
 import type { OrderPolicy } from '../../application/ports/order-policy.js';
 import { OrderRepository } from '../../application/ports/repositories.js';
 import { holdForApprovals } from '../../domain/approvals.js';
@@ -11,10 +12,10 @@ import { readHold } from '../../domain/stored-holds.js';
 import { LiveUpdates as PlainLiveUpdates } from '../http/live/live-updates.js';
 import { PostgresOrderChanges } from '../postgres/changes/order-changes.js';
 
-/** Streams changes of a user's orders as server-sent events. Its released constructor takes the unit of work instead of the port. */
+/** Streams changes of a user's orders as server-sent events. A subclass for an earlier release passes only the unit of work. */
 export class LiveUpdates extends PlainLiveUpdates {
-  constructor(unitOfWork: PostgresUnitOfWork) {
-    super(new PostgresOrderChanges(unitOfWork));
+  constructor(unitOfWork: PostgresUnitOfWork, changes: OrderChanges = new PostgresOrderChanges(unitOfWork)) {
+    super(changes);
   }
 }
 

@@ -2,15 +2,14 @@
 // binds them in place of the plain classes that the module lists. The subclasses and wrappers only supply what such a program leaves out, so
 // they change nothing for a shop that replaces nothing.
 import { PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
-import { Clock } from '@ordermill/kernel';
 import { ReplacedBindings, type Resolve, type ServiceModule, type Token, type Wiring } from '@ordermill/service-kit';
 import { CancelOrder as PlainCancelOrder } from '../../application/cancel-order.js';
 import { FulfilOrder as PlainFulfilOrder } from '../../application/fulfil-order.js';
-import { AdvanceOrder } from '../../application/legacy/advance-order.js';
 import { CancelOrder, FulfilOrder, ManageOrder, PlaceOrder } from '../../application/legacy/use-cases.js';
 import { ManageOrder as PlainManageOrder } from '../../application/manage-order.js';
 import { PlaceOrder as PlainPlaceOrder } from '../../application/place-order.js';
 import { PaymentSummaries, Timeline, TimelineRecorder } from '../../application/ports/history.js';
+import type { OrderChanges } from '../../application/ports/order-changes.js';
 import { OrderRepository } from '../../application/ports/repositories.js';
 import { Approvers, ShopRules } from '../../domain/rules.js';
 import { LiveUpdates as PlainLiveUpdates } from '../http/live/live-updates.js';
@@ -39,21 +38,15 @@ const releasedSubclasses = new Map<Token<unknown>, Token<unknown>>([
 
 const toReleased = <Class extends Token<unknown>>(type: Class): Class => (releasedSubclasses.get(type) ?? type) as Class;
 
-/** Wherever the module names a plain class, its released subclass is bound or injected. Two subclasses have constructors of their own. */
+/** Wherever the module names a plain class, its released subclass is bound or injected. */
 const useReleased =
   ({ use }: Wiring): Wiring['use'] =>
   (type, ...tokens) => {
-    switch (type as Token<unknown>) {
-      case PlainFulfilOrder:
-        use(AdvanceOrder, OrderRepository, Clock, ShopRules, PaymentSummaries);
-        use(FulfilOrder, AdvanceOrder);
-        break;
-      case PlainLiveUpdates:
-        use(LiveUpdates, PostgresUnitOfWork);
-        break;
-      default:
-        use(toReleased(type), ...(tokens.map(toReleased) as typeof tokens));
-    }
+    const releasedTokens = tokens.map(toReleased) as typeof tokens;
+    // The released constructor of `LiveUpdates` begins with a parameter that the plain one lacks.
+    if ((type as Token<unknown>) === PlainLiveUpdates)
+      use(LiveUpdates, PostgresUnitOfWork, releasedTokens[0] as Token<OrderChanges>);
+    else use(toReleased(type), ...releasedTokens);
   };
 
 /** Three ports are bound to a wrapper. The adapter that the module names is bound under its own class, and injected into that wrapper. */
