@@ -78,7 +78,7 @@ const weigh = (since: number, sighting: Sighting, situation: Situation): 'under 
   // A queue that was empty just before a disturbance proves nothing, but the event should have arrived by then.
   const mayBeQueued = passedAt < Math.max(since, disturbedAt);
   if (mayBeQueued && situation.isQueueEmpty) return 'overtaken';
-  // Later events always overtake a retry, so that is no sign of a loss until the retry is long overdue.
+  // A retry waits while later events are handled, so being overtaken suggests a loss only once the retry is long overdue.
   const isRecentRetry = isRetry && passedAt < retryDueAt + hiddenMs;
   if (mayBeQueued) return sighting.isOvertaken && !isRecentRetry ? 'overtaken' : 'under way';
 

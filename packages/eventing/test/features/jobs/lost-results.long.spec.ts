@@ -55,7 +55,7 @@ describe('The result of a job without a transaction', () => {
     [false, 'label 2'],
   ] as const)
     it(
-      `is that of the work that committed, if a COMMIT without an answer ${commits ? 'has' : 'has not'} succeeded`,
+      `comes from the attempt that committed, if a COMMIT without an answer ${commits ? 'has' : 'has not'} succeeded`,
       withServices(async (services) => {
         const shop = printLabels(services.open({ database: losingCommit(services, commits) }));
         await shop.start();
@@ -68,7 +68,7 @@ describe('The result of a job without a transaction', () => {
     );
 
   it(
-    'is not that of work that rolled back, if another instance has handled the job meanwhile',
+    'never comes from work that rolled back, if another instance has handled the job meanwhile',
     withServices(async (services) => {
       const resolved: unknown[] = [];
       const handleElsewhere = () =>
