@@ -101,7 +101,7 @@ describe('the published packages, installed outside of the repository', () => {
   });
 
   describe('all together', () => {
-    before(() => project.installAll());
+    before(() => project.installAll('typescript@5'));
 
     it('have commands that start, and name the settings that they lack', async () => {
       const runners = ['order', 'payment', 'voucher', 'event-store'].map((name) => `${name}-service`);
@@ -114,8 +114,9 @@ describe('the published packages, installed outside of the repository', () => {
 
     it('give require and import the same types with --module node16', () => project.runMixedModules('node16'));
 
-    it('type-check with TypeScript 7, and run in ES modules and in CommonJS', async () => {
+    it('type-check with TypeScript 5 and 7, and run in ES modules and in CommonJS', async () => {
       await project.writeSources();
+      await project.compile(5, '--noEmit');
       await project.compile(7);
       for (const folder of ['esm', 'commonjs']) {
         await run(process.execPath, ['entries.js'], { cwd: join(cwd, folder) });

@@ -57,14 +57,13 @@ describe('the published packages, installed outside of the repository', () => {
 
   describe('all together', () => {
     before(async () => {
-      await project.installAll('typescript@5');
+      await project.installAll();
       await project.writeSources();
     });
 
     it('give require and import the same types with --module commonjs', () =>
       project.runMixedModules('commonjs --moduleResolution node10 --ignoreDeprecations 6.0'));
 
-    for (const version of [5, 6] as const)
-      it(`type-check with TypeScript ${version}`, () => project.compile(version, '--noEmit'));
+    it('type-check with TypeScript 6', () => project.compile(6, '--noEmit'));
   });
 });
