@@ -114,10 +114,9 @@ export const startWorker = async (version: string, pool: pg.Pool, { broker, name
   const { createEventing, fromPg, RetryAfter } = await libraryOf(version);
   const database = fromPg(pool);
   const errors: string[] = [];
-  let hasBrokerCrashedChannel = false;
   const onError = (error: unknown): void => {
-    if (isInternalErrorOfBroker(error)) hasBrokerCrashedChannel = true;
-    if (!String(error).includes(heldError)) errors.push(`${version}: ${String(error)}`);
+    const cause = error instanceof Error && error.cause instanceof Error ? ` (${error.cause.message})` : '';
+    if (!String(error).includes(heldError)) errors.push(`${version}: ${String(error)}${cause}`);
   };
   const eventing = createEventing({ service: 'worker', namespace, database, broker, retry, onError });
 
@@ -171,12 +170,9 @@ export const startWorker = async (version: string, pool: pg.Pool, { broker, name
   await eventing.start();
   // The first instance creates its queues on two connections at once. If one consumes from a queue that the other is still creating,
   // RabbitMQ 3.10 closes the connection with an internal error. The start then reports the interrupted steps, and repeats them.
-  if (hasBrokerCrashedChannel) errors.length = 0;
+  if (errors.some((error) => error.includes('541 (INTERNAL-ERROR)'))) errors.length = 0;
   return { eventing, errors, publish, schedule, cancel, addWork };
 };
-
-const isInternalErrorOfBroker = (error: unknown): boolean =>
-  error instanceof Error && String(error.cause).includes('541 (INTERNAL-ERROR)');
 
 export type Worker = Awaited<ReturnType<typeof startWorker>>;
 
