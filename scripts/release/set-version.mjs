@@ -7,7 +7,8 @@ const change = (file, edit) => writeFileSync(join(root, file), edit(readFileSync
 
 // The Helm chart installs the images of its own version, and the examples install the libraries of theirs.
 change('docker/helm/Chart.yaml', (text) => text.replaceAll(/^(version|appVersion): .*/gm, `$1: ${version}`));
-for (const name of readdirSync(join(root, 'examples')))
+const examples = readdirSync(join(root, 'examples'), { withFileTypes: true }).filter((entry) => entry.isDirectory());
+for (const { name } of examples)
   change(`examples/${name}/package.json`, (text) => text.replaceAll(/("@ordermill\/[\w-]+": "\^?)[^"]+/g, `$1${version}`));
 
 change('package.json', (text) => text.replace(/("version": ")[^"]+/, `$1${version}`));

@@ -18,7 +18,7 @@ const workspaces = [...(await listFolder('packages')), ...(await listFolder('too
 /** All pages that people read, by path. */
 const pages = async (): Promise<readonly string[]> => {
   const docs = await readdir(join(root, 'docs'), { recursive: true });
-  const withReadme = ['packages', 'tools', ...workspaces, ...(await listFolder('examples'))];
+  const withReadme = ['packages', 'tools', 'examples', ...workspaces, ...(await listFolder('examples'))];
   const all = [
     ...(await readdir(root)),
     ...docs.map((name) => `docs/${name}`),
