@@ -4,10 +4,10 @@ import { promisify } from 'node:util';
 import { expect } from 'chai';
 import { Services } from './support/services.js';
 
-const readme = await readFile(new URL('../../../../README.md', import.meta.url), 'utf8');
+const readme = await readFile(new URL('../../README.md', import.meta.url), 'utf8');
 const program = /^```js\n([^]*?)^```$/m.exec(readme)?.[1] ?? '';
 
-describe('library example of the README', () => {
+describe('example in the README of the library', () => {
   let services: Services;
   after(() => services.close());
 
