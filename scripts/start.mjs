@@ -1,5 +1,6 @@
 import { bootstrapProduct } from './build/bootstrap.mjs';
 import { importProduct } from './build/product.mjs';
+import { fail, isCheckout } from './shared/checkout.mjs';
 import { onInterrupt, untilHandled } from './shared/processes.mjs';
 
 const usage = `Starts the whole system in one process, with a PostgreSQL of its own. With a name, starts only that program, on your
@@ -11,6 +12,7 @@ Usage: npm start [-- OPTION]          in a checkout
 
   NAME        a service such as order, or gateway, operations or webhook
   --demo      run a shop with sample orders, in the folder demo inside the data directory
+  --rabbitmq  run each service as a process, on a RabbitMQ of its own, in the folder rabbitmq; only in a checkout
   --migrate   only bring the databases to the newest version
   --revert    only undo the newest migration of that program
 
@@ -18,14 +20,23 @@ Configure it with environment variables, such as PORT=9000 for another port, or 
 
 // npm keeps the option of `npm start --demo` for itself, and passes it on only as this variable.
 if (process.env.npm_config_demo === 'true') process.argv.push('--demo');
+if (process.env.npm_config_rabbitmq === 'true') process.argv.push('--rabbitmq');
 
 const options = process.argv.slice(2);
 const hasName = options.length > 0 && !options[0].startsWith('-');
 const isMigration = options.includes('--migrate') || options.includes('--revert');
-if (!hasName && options.join(' ') !== '--migrate' && options.some((option) => option !== '--demo')) {
+const usesRabbitmq = options.includes('--rabbitmq');
+const hasOtherOptions = options.some((option) => option !== '--demo' && option !== '--rabbitmq');
+if (hasOtherOptions && (usesRabbitmq || (!hasName && options.join(' ') !== '--migrate'))) {
   const isHelp = options.includes('--help') || options.includes('-h');
   console[isHelp ? 'log' : 'error'](usage);
   process.exit(isHelp ? 0 : 1);
+}
+
+if (usesRabbitmq) {
+  if (!isCheckout) fail('--rabbitmq works only in a clone of Ordermill. To use a RabbitMQ of your own, set AMQP_URL instead');
+  const { runOnRabbitmq } = await import('./run/rabbitmq.mjs');
+  await runOnRabbitmq({ isDemo: options.includes('--demo') }); // never resolves
 }
 
 const ignoreInterrupts = onInterrupt(isMigration ? 1 : 0);

@@ -1,18 +1,10 @@
-import { createInterface } from 'node:readline';
-import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { bootstrapProduct } from '../build/bootstrap.mjs';
-import { importProduct } from '../build/product.mjs';
-import { isInterrupted, onInterrupt, startGroup } from '../shared/processes.mjs';
+import { isInterrupted, onInterrupt } from '../shared/processes.mjs';
+import { DRAIN_MS, planServices, startServices } from './service-processes.mjs';
 
-const DRAIN_MS = 10_000;
-const POLL_MS = 100;
 const FIRST_PORT = 8001;
 const HIGHEST_FIRST_PORT = 64_000;
-
-/** Replicas of a service are ten ports apart. */
-const planFor = ({ replicas, firstPort }, gateway, hasWebhook) =>
-  planProcesses({ replicas, portOf: (service, replica) => firstPort + service + 10 * replica, gateway, hasWebhook });
 
 const usage = `Runs each service, the operations API and the gateway as separate processes, on RabbitMQ and PostgreSQL.
 
@@ -48,72 +40,6 @@ const options = () => {
   }
 };
 
-const prefix = (name, width, stream, write) => {
-  const lines = createInterface({ input: stream, crlfDelay: Infinity });
-  lines.on('line', (line) => write(`${name.padEnd(width)} | ${line}\n`));
-};
-
-const launch = (planned, variables) => {
-  const width = Math.max(...planned.map(({ name }) => name.length));
-  return planned.map((entry) => {
-    const group = startGroup(process.execPath, ['--enable-source-maps', entry.program], {
-      env: { ...variables, ...entry.env },
-      stdio: ['ignore', 'pipe', 'pipe'],
-    });
-    prefix(entry.name, width, group.child.stdout, (text) => process.stdout.write(text));
-    prefix(entry.name, width, group.child.stderr, (text) => process.stderr.write(text));
-    return { ...entry, group };
-  });
-};
-
-const isReady = async (entry) => {
-  try {
-    return (await fetch(readinessUrl(entry), { signal: AbortSignal.timeout(2_000) })).ok;
-  } catch {
-    return false;
-  }
-};
-
-const becomesReady = async (entry) => {
-  while (!(await isReady(entry))) await delay(POLL_MS);
-};
-
-const firstToEnd = (running) =>
-  Promise.race(running.map(async ({ name, group }) => ({ name, outcome: await group.exited.catch((error) => error.message) })));
-
-/** Exits if a port is in use: another program there could be mistaken for a service. */
-const refuseTakenPorts = async (planned) => {
-  const taken = (await Promise.all(planned.map(async (entry) => ((await isTaken(entry)) ? [entry] : [])))).flat();
-  if (taken.length === 0) return;
-  const list = taken.map(({ name, port }) => `${port} (${name})`).join(', ');
-  console.error(`ordermill: another program is using port ${list}. Stop it, or choose other ports with PORT and --first-port`);
-  process.exit(1);
-};
-
-const main = async () => {
-  const { environment, noteUnreadDotEnv } = await import('../shared/environment.mjs');
-  noteUnreadDotEnv();
-  const variables = environment('defaults', 'local');
-  for (const name of ['HOST', 'PORT', 'WEBHOOK_URL']) variables[name] &&= variables[name].trim();
-  if (!/^[1-9]\d{0,4}$/.test(variables.PORT) || Number(variables.PORT) > 65_535) {
-    console.error(`ordermill: PORT must be a port number from 1 to 65535, not "${variables.PORT}"`);
-    process.exit(1);
-  }
-  const planned = planFor(layout, { host: variables.HOST, port: Number(variables.PORT) }, Boolean(variables.WEBHOOK_URL));
-  await refuseTakenPorts(planned);
-  const running = launch(planned, variables);
-  const ended = firstToEnd(running);
-
-  const ready = Promise.all(running.map(becomesReady)).then(() => undefined);
-  if ((await Promise.race([ended, ready])) === undefined) console.log(`ordermill ready on http://localhost:${variables.PORT}`);
-
-  const { name, outcome } = await ended;
-  if (isInterrupted()) return;
-  console.error(`ordermill: ${name} ended unexpectedly (${outcome}); stopping the others`);
-  await Promise.all(running.map(({ group }) => group.end(DRAIN_MS)));
-  process.exit(1);
-};
-
 const { help, layout } = options();
 if (help) {
   console.log(usage);
@@ -122,6 +48,16 @@ if (help) {
 
 onInterrupt(0, { graceMs: DRAIN_MS });
 await bootstrapProduct();
-const { planProcesses, readinessUrl } = await importProduct('testbed', 'plan');
-const { isTaken } = await importProduct('testbed', 'free-ports');
-await main();
+const { environment, noteUnreadDotEnv } = await import('../shared/environment.mjs');
+noteUnreadDotEnv();
+const variables = environment('defaults', 'local');
+const { groups, ready, ended } = await startServices(await planServices(variables, layout), variables);
+if ((await Promise.race([ended, ready])) === undefined)
+  console.log(`ordermill ready on http://localhost:${variables.PORT.trim()}`);
+
+const { name, outcome } = await ended;
+if (!isInterrupted()) {
+  console.error(`ordermill: ${name} ended unexpectedly (${outcome}); stopping the others`);
+  await Promise.all(groups.map((group) => group.end(DRAIN_MS)));
+  process.exit(1);
+}

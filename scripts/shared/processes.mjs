@@ -20,6 +20,14 @@ const signalGroup = (pid, signal) => {
   }
 };
 
+/** Sends SIGTERM to a process group, and SIGKILL to what is left of it after `graceMs`. */
+export const endGroup = async (pid, graceMs) => {
+  const deadline = Date.now() + graceMs;
+  signalGroup(pid, 'SIGTERM');
+  while (Date.now() < deadline && signalGroup(pid, 0)) await delay(POLL_MS);
+  signalGroup(pid, 'SIGKILL');
+};
+
 /**
  * Starts a command in its own process group. So Ctrl-C in the terminal does not reach it directly, and `end` also stops the processes that it has
  * started. `exited` resolves with the exit code or the signal.
@@ -35,10 +43,7 @@ export const startGroup = (command, args, options = {}) => {
     exited,
     end: async (graceMs = GRACE_MS) => {
       if (child.pid === undefined) return;
-      const deadline = Date.now() + graceMs;
-      signalGroup(child.pid, 'SIGTERM');
-      while (Date.now() < deadline && signalGroup(child.pid, 0)) await delay(POLL_MS);
-      signalGroup(child.pid, 'SIGKILL');
+      await endGroup(child.pid, graceMs);
       await exited;
     },
   };

@@ -29,6 +29,9 @@ const reserve = async (port: number): Promise<boolean> => {
   return false;
 };
 
+/** The preferred port if it is free, or else any free one. */
+export const preferPort = async (preferred: number): Promise<number> => ((await reserve(preferred)) ? preferred : freePort());
+
 export const freePort = async (): Promise<number> => {
   for (;;) {
     const port = LOWEST + Math.floor(Math.random() * (HIGHEST - LOWEST));

@@ -2,7 +2,10 @@ import { existsSync, mkdirSync, readFileSync, readlinkSync, rmSync, symlinkSync,
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-const artifacts = fileURLToPath(new URL('../../../../../.artifacts/', import.meta.url));
+/** The tests run this file in `tools/testbed`, and `npm start` runs a copy in `dist/node_modules/@ordermill/testbed`. */
+const testbed = new URL('../../../', import.meta.url);
+const checkout = new URL(testbed.pathname.endsWith('/@ordermill/testbed/') ? '../../../../' : '../../', testbed);
+const artifacts = fileURLToPath(new URL('.artifacts/', checkout));
 
 const LOCK_POLL_MS = 200;
 

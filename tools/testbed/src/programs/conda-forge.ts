@@ -8,8 +8,7 @@ export const hasMicromamba = (): boolean => works('micromamba', '--version');
 /** Installs a package such as `postgresql=13` below `.artifacts`, once. Returns the directory of its programs. */
 export const fromCondaForge = (name: string): string => {
   const copy = name.replace('=', '-');
-  if (!hasCopy(copy) && !hasMicromamba())
-    throw new Error(`Install micromamba, so that the tests can take ${name} from conda-forge.`);
+  if (!hasCopy(copy) && !hasMicromamba()) throw new Error(`Install micromamba, so that ${name} can be taken from conda-forge.`);
   const prefix = provideCopy(copy, (folder) => {
     const options = ['--yes', '--quiet', '--prefix', folder, '--override-channels', '--channel', 'conda-forge'];
     execFileSync('micromamba', ['create', ...options, name], { stdio: 'pipe' });

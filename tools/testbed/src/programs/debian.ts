@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { provideCopy } from './artifacts.js';
+import { quoteRabbitmqPaths } from './rabbitmq-scripts.js';
 
 export interface DebianPackage {
   readonly name: string;
@@ -19,13 +20,18 @@ export const fromDebian = ({ name, programs }: DebianPackage): string => {
   const copy = provideCopy(`debian-${name}`, (folder) => {
     const root = join(folder, 'root');
     const downloads = join(folder, 'apt');
-    for (const archive of download(name, downloads)) execFileSync('dpkg-deb', ['--extract', archive, root], { stdio: 'pipe' });
+    const archives = download(name, downloads);
+    report(`unpacking ${archives.length} packages (step 3 of 3)`);
+    for (const archive of archives) execFileSync('dpkg-deb', ['--extract', archive, root], { stdio: 'pipe' });
     rmSync(downloads, { recursive: true });
     relocateErlang(root);
+    quoteRabbitmqPaths(join(root, 'usr/lib/rabbitmq/bin'));
     writeLaunchers(root, programs, join(folder, 'bin'));
   });
   return join(copy, 'bin');
 };
+
+const report = (step: string): void => void process.stderr.write(`ordermill: ${step}\n`);
 
 /** Runs apt with package lists and a cache of its own, and without the hooks that update the machine. Returns the archives. */
 const download = (name: string, folder: string): string[] => {
@@ -45,12 +51,14 @@ const download = (name: string, folder: string): string[] => {
   writeFileSync(config, `${settings.join('\n')}\n`);
   const apt = (...args: readonly string[]) =>
     execFileSync('apt-get', ['-qq', '--config-file', config, ...args], { stdio: 'pipe' });
+  report('fetching the lists of packages (step 1 of 3)');
   try {
     apt('update');
   } catch (error) {
     // One broken source fails the whole update, although the others may have the package.
     process.stderr.write(`ordermill: ${String(error)}\n`);
   }
+  report(`fetching ${name} and what it needs (step 2 of 3)`);
   apt('install', '--download-only', '--reinstall', '--no-install-recommends', name);
   return readdirSync(archives)
     .filter((file) => file.endsWith('.deb'))

@@ -139,5 +139,5 @@ const download = (name: ProgramName): string | Error => {
 const downloadPackage = ({ debian, condaForge }: Sources): string => {
   if (debian && hasApt()) return fromDebian(debian);
   if (condaForge) return fromCondaForge(condaForge);
-  throw new Error('The tests can download it only on Debian and Ubuntu.');
+  throw new Error('It can be downloaded only on Debian and Ubuntu.');
 };

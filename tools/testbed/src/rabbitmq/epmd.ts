@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
@@ -8,6 +8,13 @@ export interface Epmd {
   readonly ready: Promise<void>;
   readonly kill: () => Promise<void>;
   readonly killNow: () => void;
+}
+
+interface EpmdOptions {
+  readonly env: NodeJS.ProcessEnv;
+  readonly pidFile: string;
+  /** If given, epmd gets a process group of its own, and is passed to this function. */
+  readonly adopt?: ((leader: ChildProcess) => void) | undefined;
 }
 
 const listens = async (port: number): Promise<boolean> => {
@@ -26,11 +33,13 @@ const listens = async (port: number): Promise<boolean> => {
  * Starts epmd, the name server of Erlang nodes, on the loopback interface. Wait for `ready` before you start a node: a node without epmd starts
  * one itself, which then never ends.
  */
-export const startEpmd = (
-  port: number,
-  { env, pidFile }: { readonly env: NodeJS.ProcessEnv; readonly pidFile: string },
-): Epmd => {
-  const child = spawn('epmd', ['-address', '127.0.0.1', '-port', String(port)], { env, stdio: 'ignore' });
+export const startEpmd = (port: number, { env, pidFile, adopt }: EpmdOptions): Epmd => {
+  const child = spawn('epmd', ['-address', '127.0.0.1', '-port', String(port)], {
+    env,
+    stdio: 'ignore',
+    detached: Boolean(adopt),
+  });
+  adopt?.(child);
   if (child.pid) writeFileSync(pidFile, String(child.pid));
   const exited = once(child, 'exit');
   const failed = exited.then(() => Promise.reject(new Error('epmd has ended')));

@@ -32,6 +32,18 @@ interface Ports {
   readonly epmd: number;
 }
 
+/** What differs between a broker for tests and one that people use. */
+export interface Profile {
+  /** The node's name. RabbitMQ finds its data only under the name that wrote it. */
+  readonly name: string;
+  readonly plugins: readonly string[];
+  /** Lines of `rabbitmq.conf`. */
+  readonly config: readonly string[];
+  readonly erlangArguments: string;
+  /** If given, epmd and the server each get a process group, which Ctrl-C does not reach, and are passed to this function. */
+  readonly adopt?: (leader: ChildProcess) => void;
+}
+
 const START_TIMEOUT_MS = 180_000;
 const LOOPBACK = '-kernel inet_dist_use_interface {127,0,0,1}';
 /** Idle threads of Erlang would spin, which takes CPU time from other tests. The server turns this off by itself. */
@@ -45,7 +57,7 @@ export const environmentFor = (server: string): NodeJS.ProcessEnv => ({
   PATH: [dirname(server), process.env['PATH'] ?? ''].join(delimiter),
 });
 
-const settings = (baseDir: string, home: string, { amqp, distribution, epmd }: Ports) => ({
+const settings = (baseDir: string, home: string, { amqp, distribution, epmd }: Ports, profile: Profile) => ({
   ERL_EPMD_ADDRESS: '127.0.0.1',
   ERL_EPMD_PORT: String(epmd),
   HOME: home,
@@ -57,14 +69,19 @@ const settings = (baseDir: string, home: string, { amqp, distribution, epmd }: P
   RABBITMQ_ENABLED_PLUGINS_FILE: join(baseDir, 'enabled_plugins'),
   RABBITMQ_LOG_BASE: join(baseDir, 'log'),
   RABBITMQ_MNESIA_BASE: join(baseDir, 'data'),
-  RABBITMQ_NODENAME: nodeName(amqp),
+  RABBITMQ_NODENAME: profile.name,
   RABBITMQ_NODE_IP_ADDRESS: '127.0.0.1',
   RABBITMQ_NODE_PORT: String(amqp),
   RABBITMQ_PID_FILE: join(baseDir, 'server.pid'),
-  RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: `${LOOPBACK} ${SHORT_DEAD_LETTER_TIMEOUT}`,
+  RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: `${LOOPBACK} ${profile.erlangArguments}`,
 });
 
-const nodeName = (amqp: number): string => `ordermill-${amqp}@localhost`;
+const testProfile = (amqp: number): Profile => ({
+  name: `ordermill-${amqp}@localhost`,
+  plugins: [],
+  config: [],
+  erlangArguments: SHORT_DEAD_LETTER_TIMEOUT,
+});
 
 /**
  * A private broker with its own ports, data, cookie and epmd, on the loopback interface. Nodes of a cluster share the cookie in `home`, and the
@@ -73,25 +90,30 @@ const nodeName = (amqp: number): string => `ordermill-${amqp}@localhost`;
 export const localRabbitmq = async (
   server: string,
   baseDir: string,
-  { home = baseDir, ports }: { readonly home?: string; readonly ports?: Ports } = {},
+  { home = baseDir, ports, profile: given }: { readonly home?: string; readonly ports?: Ports; readonly profile?: Profile } = {},
 ): Promise<Broker & { readonly name: string }> => {
   const { amqp, distribution, epmd } = ports ?? {
     amqp: await freePort(),
     distribution: await freePort(),
     epmd: await freePort(),
   };
+  const profile = given ?? testProfile(amqp);
+  const { adopt } = profile;
   const bin = dirname(server);
-  const env = { ...environmentFor(server), ...settings(baseDir, home, { amqp, distribution, epmd }) };
+  const env = { ...environmentFor(server), ...settings(baseDir, home, { amqp, distribution, epmd }, profile) };
   mkdirSync(baseDir, { recursive: true });
-  writeFileSync(env.RABBITMQ_ENABLED_PLUGINS_FILE, '[].\n');
-  writeFileSync(env.RABBITMQ_CONFIG_FILE, 'log.file.level = warning\n');
+  writeFileSync(env.RABBITMQ_ENABLED_PLUGINS_FILE, `[${profile.plugins.join(',')}].\n`);
+  writeFileSync(env.RABBITMQ_CONFIG_FILE, ['log.file.level = warning', ...profile.config, ''].join('\n'), { mode: 0o600 });
+  // After a crash, the file names a process that may be another program by now.
+  rmSync(env.RABBITMQ_PID_FILE, { force: true });
 
   let running: { nameServer?: Epmd; child?: ChildProcess; ended?: Promise<unknown> } | undefined;
 
   // The Erlang VM and its helpers inherit the pipe, so `close` is emitted when all of them have ended.
   const spawnServer = () => {
     const output = openSync(join(baseDir, 'output.log'), 'a');
-    const child = spawn(server, [], { env, cwd: baseDir, stdio: ['ignore', output, output, 'pipe'] });
+    const child = spawn(server, [], { env, cwd: baseDir, stdio: ['ignore', output, output, 'pipe'], detached: Boolean(adopt) });
+    adopt?.(child);
     closeSync(output);
     const ended = new Promise((resolve) => {
       child.once('close', resolve);
@@ -125,7 +147,7 @@ export const localRabbitmq = async (
 
   const start = async () => {
     if (running) return;
-    running = ports ? {} : { nameServer: startEpmd(epmd, { env, pidFile: join(baseDir, 'epmd.pid') }) };
+    running = ports ? {} : { nameServer: startEpmd(epmd, { env, pidFile: join(baseDir, 'epmd.pid'), adopt }) };
     await running.nameServer?.ready;
     const { ended } = Object.assign(running, spawnServer());
     const outcome = await Promise.race([ended.then(() => 'ended'), answersAmqp(amqp, START_TIMEOUT_MS)]);
@@ -135,7 +157,7 @@ export const localRabbitmq = async (
   };
 
   return {
-    name: nodeName(amqp),
+    name: profile.name,
     port: amqp,
     start,
     stop: () => end('SIGTERM'),
