@@ -18,7 +18,7 @@ import {
   PostgresVoucherRepository,
   voucherStreams,
 } from './adapters/postgres/repositories.js';
-import { PostgresVoucherQueries, PostgresVoucherUses } from './adapters/postgres/voucher-queries.js';
+import { PostgresVoucherAudit, PostgresVoucherQueries, PostgresVoucherUses } from './adapters/postgres/voucher-queries.js';
 import { PostgresVoucherReports } from './adapters/postgres/voucher-reports.js';
 import { AdvanceVoucher } from './application/advance-voucher.js';
 import { ApplyRulePerOrder } from './application/apply-rule-per-order.js';
@@ -31,6 +31,7 @@ import {
   KnownOrders,
   RedemptionRepository,
   TermsRepository,
+  VoucherAudit,
   VoucherQueries,
   VoucherRepository,
   VoucherUses,
@@ -67,6 +68,7 @@ export const voucherModule = defineService({
     provide(KnownOrders, PostgresKnownOrders, PostgresUnitOfWork);
     provide(VoucherQueries, PostgresVoucherQueries, Database);
     provide(VoucherUses, PostgresVoucherUses, Database);
+    provide(VoucherAudit, PostgresVoucherAudit, Database);
     provide(VoucherReports, PostgresVoucherReports, Database);
 
     // Use cases

@@ -6,7 +6,7 @@ import { amountInput, compactCode, inAnyCase, isPseudonym } from './fields.js';
 
 export const voucherStatus = z.enum(['issued', 'redeemed', 'expired', 'revoked']);
 
-export const voucherResponse = z.object({
+const voucher = z.object({
   code: codeLike('7GKQ-M2XW-94TB'),
   orderId: orderId.meta({
     description: 'The order that earned the voucher. With `isGranted` there is no such order, and this is the id of the voucher.',
@@ -31,7 +31,13 @@ export const voucherResponse = z.object({
   updatedAt: timestamp,
 });
 
-export const grantedVoucherResponse = voucherResponse.extend({
+export const voucherResponse = voucher.extend({
+  grantedBy: userId.exactOptional().meta({ description: 'Only for admins: the admin who gave the voucher, at `createdAt`.' }),
+  revokedBy: userId.exactOptional().meta({ description: 'Only for admins: the admin who revoked the voucher.' }),
+  revokedAt: timestamp.exactOptional().meta({ description: 'Only for admins: when `revokedBy` revoked the voucher.' }),
+});
+
+export const grantedVoucherResponse = voucher.extend({
   id: orderId.meta({ description: 'The subject of the events of this voucher.' }),
   orderId: z.null(),
   isGranted: z.literal(true),

@@ -7,7 +7,7 @@ import {
 import { Clock } from '@ordermill/kernel';
 import { hasRole, isAdmin, mount, requireAnyRole, type Resolve } from '@ordermill/service-kit';
 import { ManageVouchers } from '../../application/manage-vouchers.js';
-import { VoucherUses } from '../../application/ports/repositories.js';
+import { VoucherAudit, VoucherUses } from '../../application/ports/repositories.js';
 import { VoucherReports } from '../../application/ports/voucher-reports.js';
 import { ReadVouchers } from '../../application/read-vouchers.js';
 import type { GrantedVoucher } from '../../domain/grant.js';
@@ -17,13 +17,16 @@ export const voucherRoutes = (get: Resolve) => {
   const readVouchers = get(ReadVouchers);
   const manageVouchers = get(ManageVouchers);
   const uses = get(VoucherUses);
+  const audit = get(VoucherAudit);
   const reports = get(VoucherReports);
   const clock = get(Clock);
-  const toResponses = async (vouchers: readonly Voucher[]): Promise<VoucherResponse[]> => {
+  const toResponses = async (vouchers: readonly Voucher[], isForAdmin: boolean): Promise<VoucherResponse[]> => {
     const usedBy = await uses.of(vouchers);
+    const adminActions = isForAdmin ? await audit.of(vouchers) : undefined;
     return vouchers.map(({ userId: _owner, version: _version, ...voucher }) => ({
       ...voucher,
       usedBy: usedBy.get(voucher.code) ?? null,
+      ...adminActions?.get(voucher.code),
     }));
   };
   const operations = { ...voucherOperations, ...voucherReportOperations };
@@ -31,18 +34,18 @@ export const voucherRoutes = (get: Resolve) => {
     listVouchers: async ({ query, user, ctx }) => {
       if (query.userId !== undefined) requireAnyRole(ctx, 'storefront', 'admin');
       const { data, nextCursor } = await readVouchers.list({ ...query, userId: query.userId ?? user.userId });
-      return { data: await toResponses(data), nextCursor };
+      return { data: await toResponses(data, isAdmin(ctx)), nextCursor };
     },
-    listAllVouchers: async ({ query }) => {
+    listAllVouchers: async ({ query, ctx }) => {
       const { data, nextCursor } = await reports.list(query);
-      const responses = await toResponses(data);
+      const responses = await toResponses(data, isAdmin(ctx));
       return { data: data.map(({ userId }, index) => ({ ...responses[index], userId })), nextCursor };
     },
     getVoucherTotals: async () => ({ data: await reports.totals(clock.now()) }),
     getVoucher: async ({ params, query, user, ctx }) => {
       const userId = hasRole(ctx, 'storefront', 'admin') ? query.userId : user.userId;
       const voucher = await readVouchers.find({ code: params.code, ...(userId !== undefined && { userId }) });
-      const [response] = await toResponses([voucher]);
+      const [response] = await toResponses([voucher], isAdmin(ctx));
       return isAdmin(ctx) ? { ...response, userId: voucher.userId } : response;
     },
     grantVoucher: async ({ body, user }) => toGrantedResponse(await manageVouchers.grant(body, user.userId)),

@@ -1,4 +1,4 @@
-import type { Page, VoucherListQuery } from '@ordermill/contracts';
+import type { Page, VoucherListQuery, VoucherResponse } from '@ordermill/contracts';
 import type { RedemptionEvent, RedemptionState } from '../../domain/redemption.js';
 import type { Terms, TermsEvent } from '../../domain/terms.js';
 import type { Voucher, VoucherEvent, VoucherState } from '../../domain/voucher.js';
@@ -35,6 +35,13 @@ export abstract class VoucherQueries {
   abstract findByCode(code: string): Promise<Voucher | undefined>;
   /** Newest first. */
   abstract list(userId: string, query: VoucherListQuery): Promise<Page<Voucher>>;
+}
+
+export type AdminActions = Pick<VoucherResponse, 'grantedBy' | 'revokedBy' | 'revokedAt'>;
+
+export abstract class VoucherAudit {
+  /** Which admins gave and revoked each granted voucher, by code. Customers must not see this. */
+  abstract of(vouchers: readonly Voucher[]): Promise<ReadonlyMap<string, AdminActions>>;
 }
 
 export abstract class VoucherUses {
