@@ -2,6 +2,7 @@ import { Alert, Button, Group, Modal, type ModalProps, Skeleton, Stack } from '@
 import { type ReactNode, type Ref, type RefObject, Suspense, useEffect, useRef } from 'react';
 import { useFocusReturn } from './focus-return.js';
 import { useIsNarrow } from './page.js';
+import { useSteadyRows } from './steady-rows.js';
 
 export interface OpenerProps {
   /** Receives the function that starts an action, for a caller with a button or menu item of its own. The action then shows no button. */
@@ -21,6 +22,7 @@ interface DialogProps extends Pick<ModalProps, 'opened' | 'onClose'> {
 export const Dialog = ({ opened, onClose, title, size = 'md', children }: DialogProps) => {
   const isNarrow = useIsNarrow();
   useFocusReturn(opened);
+  useSteadyRows(opened);
   return (
     <Modal.Root
       opened={opened}

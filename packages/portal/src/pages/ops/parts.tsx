@@ -18,6 +18,7 @@ import { type ReactNode, useEffect, useRef } from 'react';
 import { Link, useLocation } from 'react-router';
 import { consoleQuery } from '../../api/operations.js';
 import { CopyIcon } from '../../components/copy-button.js';
+import { SteadyRows } from '../../components/steady-rows.js';
 import { RelativeTime } from '../../components/values.js';
 import { journeyAddress, namedServices, serviceTitle, subjectName } from './words.js';
 
@@ -78,7 +79,9 @@ export const Loaded = <Data,>({ query, what, showsUnknown = false, children }: L
           Its {what} are unknown, or only partly shown. {reasons?.join(' ') ?? 'Check its database and the broker.'}
         </Notice>
       )}
-      {(showsUnknown || !isUnknown) && children(data)}
+      <SteadyRows data={showsUnknown || !isUnknown ? data : undefined}>
+        {(shown) => shown !== undefined && children(shown)}
+      </SteadyRows>
     </Stack>
   );
 };

@@ -4,6 +4,7 @@ import { Group, Radio, Stack } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { type ReactNode, useState } from 'react';
 import { casesQuery, type DisputeOutcome, useCloseCase } from '../../api/books.js';
+import { SteadyRows } from '../../components/steady-rows.js';
 import { findRepayment, isZero, showMoney } from '../../format/money.js';
 import { isPaidElsewhere } from '../../format/payments.js';
 import { orderName } from '../../format/words.js';
@@ -104,10 +105,11 @@ export const closableCaseTitle = (found: PaymentCase): string | undefined => wor
 export const DisputeCases = ({ order, payment }: PaidOrder): ReactNode => {
   const cases = useQuery({ ...casesQuery, enabled: payment !== undefined }).data?.data ?? [];
   if (!payment) return null;
-  return cases.map((each) => {
+  const showCase = (each: PaymentCase): ReactNode => {
     const words = each.orderId === order.id && wordsOf(each);
     return words && <DisputeCase key={`${each.id} ${each.reason}`} order={order} payment={payment} found={each} words={words} />;
-  });
+  };
+  return <SteadyRows data={cases}>{(shown) => shown.map(showCase)}</SteadyRows>;
 };
 
 interface DisputeCaseProps {

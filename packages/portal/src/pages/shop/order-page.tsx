@@ -6,6 +6,7 @@ import { useOfferedProviders } from '../../api/payments.js';
 import { useUser } from '../../api/session.js';
 import { CopyIcon } from '../../components/copy-button.js';
 import { Panel, useIsNarrow } from '../../components/page.js';
+import { SteadyRows } from '../../components/steady-rows.js';
 import { dateAndTime } from '../../format/dates.js';
 import { refundableOf, showMoney } from '../../format/money.js';
 import { providerLabel } from '../../format/payments.js';
@@ -91,19 +92,23 @@ const Order = (view: OrderViewProps): ReactNode => {
               </>
             )}
           />
-          <PaymentPanel
-            {...view}
-            aboutDispute={(dispute) => dispute.status === 'open' && <OpenDispute order={order} dispute={dispute} />}
-            aboutRefund={(refund) => (
-              <>
-                {refund.surplus && aboutDuplicate(providerLabel(refund.provider, providers))}
-                {refund.status === 'failed' ? <OpenRefundActions order={order} refund={refund} /> : aboutHeldRefund(refund)}
-              </>
+          <SteadyRows data={view}>
+            {(shown) => (
+              <PaymentPanel
+                {...shown}
+                aboutDispute={(dispute) => dispute.status === 'open' && <OpenDispute order={order} dispute={dispute} />}
+                aboutRefund={(refund) => (
+                  <>
+                    {refund.surplus && aboutDuplicate(providerLabel(refund.provider, providers))}
+                    {refund.status === 'failed' ? <OpenRefundActions order={order} refund={refund} /> : aboutHeldRefund(refund)}
+                  </>
+                )}
+              >
+                {provider && <Provider label={provider} />}
+                {payment?.gatewayId && <GatewayId id={payment.gatewayId} />}
+              </PaymentPanel>
             )}
-          >
-            {provider && <Provider label={provider} />}
-            {payment?.gatewayId && <GatewayId id={payment.gatewayId} />}
-          </PaymentPanel>
+          </SteadyRows>
           {!isNarrow && history}
         </Stack>
         <Stack flex="2 1 300px" miw={0}>
