@@ -47,7 +47,10 @@ describe('The operations pages of the portal', () => {
   it('redrive all letters with one cause, and count those that fail again', async () => {
     const [one, two] = [await poison('a counter sale'), await poison('another counter sale')];
     const { page } = seen;
-    await signIn(page, 'admin', '/ops/dead-letters');
+    await signIn(page, 'admin', '/shop');
+    const notice = page.getByRole('status').filter({ hasText: /The system needs attention.*dead letters/ });
+    await notice.getByRole('link', { name: 'Open Operations' }).click();
+    await page.getByRole('link', { name: 'Open dead letters' }).click();
     await page.getByRole('searchbox', { name: 'Text in the message' }).fill(one.order.id);
     await page.keyboard.press('Enter');
     await page.waitForURL(`**/ops/dead-letters?text=${one.order.id}`);

@@ -6,41 +6,22 @@ import {
   consoleQuery,
   crashTestQuery,
   problemsQuery,
-  projectionsQuery,
-  queuesQuery,
   relaysQuery,
   startCrashTest,
   timersQuery,
   useOpsAction,
 } from '../../api/operations.js';
-import { useSession } from '../../api/session.js';
 import { PageHeader, Panel } from '../../components/page.js';
 import { StatusBadge } from '../../components/values.js';
 import type { Badge as Status } from '../../format/words.js';
 import { describeShopWork, isLate, isStopped, type Problem, problemsOf } from './problems.js';
 import { Loaded, Notice, TextLink } from './parts.js';
+import { useSystemState } from './system-state.js';
 import { duration, numeral, serviceTitle } from './words.js';
 
 /** The state of each service, and then what needs attention. */
 export const OverviewPage = () => {
-  const queues = useQuery(queuesQuery);
-  const relays = useQuery(relaysQuery);
-  const timers = useQuery(timersQuery({ limit: '1' }));
-  const projections = useQuery(projectionsQuery);
-  const reported = useQuery(problemsQuery);
-  const readings = [reported, queues, relays, timers, projections];
-  const isComplete = readings.every(({ isSuccess }) => isSuccess);
-  const state = {
-    // The table of services shows why the queues could not be read.
-    failures: [...new Set([reported, relays, timers, projections].flatMap(({ error }) => error?.message ?? []))],
-    queues: queues.data?.data,
-    relays: relays.data?.data ?? [],
-    timers: timers.data?.totals ?? [],
-    projections: projections.data?.data ?? [],
-    reported: reported.data?.data ?? [],
-    isShop: useSession().mode !== 'none',
-    unavailable: [...new Set(readings.flatMap(({ data }) => data?.unavailable ?? []))],
-  };
+  const { state, queues, isComplete } = useSystemState();
   const problems = problemsOf(state);
   const shopWork = describeShopWork(state);
   return (

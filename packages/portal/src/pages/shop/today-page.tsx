@@ -14,7 +14,9 @@ import { calendarDay } from '../../format/periods.js';
 import { manualRefund } from '../../format/payments.js';
 import { piecesText } from '../../format/pieces.js';
 import { awaitsOnlyApprovals, sentence } from '../../format/words.js';
-import { Loaded } from '../ops/parts.js';
+import { Loaded, Notice, TextLink } from '../ops/parts.js';
+import { problemsOf } from '../ops/problems.js';
+import { useSystemState } from '../ops/system-state.js';
 import { EmptyShopNotice, FailureHint } from './demo-hint.js';
 import { closableCaseTitle } from './dispute-case.js';
 import { OrderLink } from './order-link.js';
@@ -41,6 +43,7 @@ export const TodayPage = (): ReactNode => {
           </Button>
         }
       />
+      <SystemNotice />
       <EmptyShopNotice />
       <Row minWidth="19rem">
         <ToSend />
@@ -54,6 +57,20 @@ export const TodayPage = (): ReactNode => {
       </Row>
       <TotalsPanel now={now} />
     </>
+  );
+};
+
+/** An order can be stuck, for example in a dead letter, while every count on this page is 0. */
+const SystemNotice = (): ReactNode => {
+  const { state, queues } = useSystemState({ refetchInterval: 30_000 });
+  const titles = problemsOf(state).map(({ title }) => title);
+  if (queues.error) titles.push('The queues could not be checked');
+  if (titles.length === 0) return null;
+  return (
+    <Notice color="yellow" role="status" mb="md">
+      The system needs attention. {titles[0]}
+      {titles.length > 1 && `, and ${titles.length - 1} more`}. <TextLink to="/ops">Open Operations</TextLink>
+    </Notice>
   );
 };
 
