@@ -37,6 +37,10 @@ export const heldOrdersQuery = shopOrdersQuery({ onHold: 'true', sort: 'oldest',
 
 export const openReturnsQuery = shopOrdersQuery({ returns: 'open', sort: 'oldest', limit: '100' });
 
+/** Finds customers by their orders. It is not polled, and it never shows the previous filter's orders, which are another customer's. */
+export const customerOrdersQuery = (filter: Parameters) =>
+  queryOf<Page<OrderResponse>>([...ordersKey, 'customers', filter], withQuery('/api/orders', { ...filter, all: 'true' }));
+
 export const customerVouchersQuery = (userId: string) => read<Page<VoucherResponse>>('/api/vouchers', { userId });
 
 export const voucherQuery = (code: string) => queryOf<VoucherResponse>([...vouchersKey, 'code', code], `/api/vouchers/${code}`);
@@ -67,10 +71,10 @@ const useVoucherAction = <Body>(path: string) => {
   return useMutation({
     mutationFn: (body: Body) =>
       action.run(body, (idempotencyKey) => request<GrantedVoucherResponse>(path, { method: 'POST', body, idempotencyKey })),
-    // After a failure, the list of all vouchers stays as it is. Its filter could remove the row whose dialog shows the error.
-    onSuccess: () => client.invalidateQueries({ queryKey: [...ordersKey, '/api/vouchers/all'] }),
-    onSettled: () =>
-      Promise.all([[...ordersKey, '/api/vouchers'], vouchersKey].map((queryKey) => client.invalidateQueries({ queryKey }))),
+    onSettled: () => {
+      const keys = [[...ordersKey, '/api/vouchers/all'], [...ordersKey, '/api/vouchers'], vouchersKey];
+      return Promise.all(keys.map((queryKey) => client.invalidateQueries({ queryKey })));
+    },
   });
 };
 

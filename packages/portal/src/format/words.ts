@@ -55,8 +55,14 @@ export const voucherStatuses: Readonly<Record<VoucherStatus, Badge>> = {
   revoked: { text: 'Revoked', tone: 'bad' },
 };
 
-export const voucherBadge = ({ status, locked }: Pick<VoucherResponse, 'status' | 'locked'>): Badge =>
-  status === 'issued' && locked ? { text: 'Not yet usable', tone: 'waiting' } : voucherStatuses[status];
+/** Whether this is the pseudonym that an erasure has put in place of a customer's id. */
+export const isErased = (userId: string): boolean => /^erased-[\da-f-]{36}$/.test(userId);
+
+export const voucherBadge = ({ status, locked, userId = '' }: Pick<VoucherResponse, 'status' | 'locked' | 'userId'>): Badge => {
+  if (status !== 'issued') return voucherStatuses[status];
+  if (isErased(userId)) return { text: 'Unusable', tone: 'neutral' };
+  return locked ? { text: 'Not yet usable', tone: 'waiting' } : voucherStatuses.issued;
+};
 
 /** The choices of a filter. `all` is the choice without a filter. */
 export const choicesOf = (all: string, badges: Readonly<Record<string, Badge>>) => [

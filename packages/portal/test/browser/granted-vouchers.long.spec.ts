@@ -26,7 +26,7 @@ describe('A voucher from the shop', () => {
 
     await press(page, 'Revoke…');
     await confirm(page, 'Revoke voucher');
-    await vouchers.getByRole('listitem').first().getByText('Revoked').waitFor();
+    await vouchers.getByRole('listitem').first().getByText('Revoked by admin').waitFor();
     expect(customer.complaints).toEqual([]);
   });
 

@@ -1,8 +1,18 @@
 import { expect } from 'chai';
 import { eventDetails, eventTitle } from '../../src/format/events.js';
-import { cancelReason, notCancellable, orderTitle, sentence } from '../../src/format/words.js';
+import { cancelReason, notCancellable, orderTitle, sentence, voucherBadge } from '../../src/format/words.js';
 
 const id = '01a1fcaa-8b52-7417-a60b-52b7150fb667';
+
+describe('The badge of a voucher', () => {
+  it('does not call the voucher of an erased customer ready', () => {
+    const erased = { status: 'issued', locked: false, userId: `erased-${id}` } as const;
+    expect(voucherBadge(erased).text).to.equal('Unusable');
+    expect(voucherBadge({ ...erased, locked: true }).text).to.equal('Unusable');
+    expect(voucherBadge({ ...erased, status: 'redeemed' }).text).to.equal('Used');
+    expect(voucherBadge({ ...erased, userId: 'erased-is-my-name' }).text).to.equal('Ready');
+  });
+});
 
 describe('The words for an order', () => {
   it('use its description as title, else its items, else its number', () => {

@@ -3,7 +3,7 @@ import type { ShippingAddress } from '@ordermill/contracts';
 import type { ReactNode } from 'react';
 import { useChangeAddress, useChangeBillingAddress } from '../../api/fulfilment.js';
 import { listCountries } from '../../format/countries.js';
-import { orderName } from '../../format/words.js';
+import { isErased, orderName } from '../../format/words.js';
 import type { OrderProps } from '../order-view.js';
 import { type Field, FormDialog, required, useAsOpened } from './form-dialog.js';
 
@@ -51,7 +51,7 @@ export const ChangeBillingAddress = ({ order: current }: OrderProps): ReactNode 
     <Group gap="xs">
       <FormDialog
         label={current.billingAddress ? 'Correct…' : 'Add billing address…'}
-        isOffered={!current.userId.startsWith('erased-')}
+        isOffered={!isErased(current.userId)}
         button={{ size: 'compact-sm' }}
         title={`Billing address of ${orderName(order)}`}
         size="lg"

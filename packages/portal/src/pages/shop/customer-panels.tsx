@@ -6,7 +6,7 @@ import { useChangeCustomer } from '../../api/fulfilment.js';
 import { withQuery } from '../../api/request.js';
 import { customerVouchersQuery } from '../../api/shop.js';
 import { Panel } from '../../components/page.js';
-import { orderName } from '../../format/words.js';
+import { isErased, orderName } from '../../format/words.js';
 import { Loaded } from '../ops/parts.js';
 import { Facts } from '../order-details.js';
 import type { OrderProps } from '../order-view.js';
@@ -38,7 +38,7 @@ const ChangeCustomer = ({ order: current }: OrderProps): ReactNode => {
   return (
     <FormDialog
       label="Correct customer…"
-      isOffered={!current.userId.startsWith('erased-')}
+      isOffered={!isErased(current.userId)}
       button={{ size: 'compact-sm' }}
       title={`Customer of ${orderName(order)}`}
       fields={[
@@ -65,7 +65,7 @@ export const VouchersPanel = ({ order }: OrderProps): ReactNode => (
           {data.length > 0 && (
             <Stack component="ul" gap="sm">
               {data.map((voucher) => (
-                <VoucherItem key={voucher.code} voucher={voucher} />
+                <VoucherItem key={voucher.code} voucher={{ ...voucher, userId: order.userId }} />
               ))}
             </Stack>
           )}

@@ -1,6 +1,14 @@
 import { Button, type ButtonProps, Group, NativeSelect, Text, Textarea, TextInput } from '@mantine/core';
 import { useDisclosure } from '@mantine/hooks';
-import { type ChangeEvent, type ClipboardEvent, type ReactNode, type SyntheticEvent, useImperativeHandle, useState } from 'react';
+import {
+  type ChangeEvent,
+  type ClipboardEvent,
+  type ReactNode,
+  type SyntheticEvent,
+  useImperativeHandle,
+  useRef,
+  useState,
+} from 'react';
 import { ApiProblem } from '../../api/request.js';
 import { Confirm, Dialog, type OpenerProps } from '../../components/dialog.js';
 import { toast } from '../../components/toasts.js';
@@ -16,7 +24,7 @@ export interface Field<Name extends string> {
   readonly value?: string | null | undefined;
   /** Unlike `value`, it may change while the dialog is open. The field follows it until the user types. */
   readonly suggestion?: string;
-  readonly kind?: 'note' | 'amount' | 'short';
+  readonly kind?: 'note' | 'amount' | 'short' | 'date';
   /** Its share of a row, as in CSS. By default, only short fields share a row. */
   readonly flex?: string;
   /** Makes the field a list. */
@@ -125,11 +133,16 @@ const Form = <Name extends string, Body, Answer>(
     string
   >;
   const [isChecked, setChecked] = useState(false);
+  const form = useRef<HTMLFormElement>(null);
   const offered = fields.filter(({ isOffered = true }) => isOffered);
   const refused = action.error instanceof ApiProblem ? action.error.fields : {};
   const submit = (event?: SyntheticEvent): void => {
     event?.preventDefault();
     setChecked(true);
+    // A half-typed date has an empty value, and only the browser can tell it from no date.
+    const invalidDate = form.current?.querySelector<HTMLInputElement>('[type=date]:invalid');
+    invalidDate?.reportValidity();
+    if (invalidDate) return;
     if (action.isPending || !isPossible(values) || offered.some(({ name, check }) => check?.(values[name], values))) return;
     const succeeded = (answer: Answer): void => {
       confirm.onClose();
@@ -145,7 +158,7 @@ const Form = <Name extends string, Body, Answer>(
   const errorAt = ({ name, label, check }: Field<Name>): string | undefined =>
     (isChecked ? check?.(values[name], values) : null) ?? (refused[name] && `${label} ${refused[name]}`);
   return (
-    <form onSubmit={submit} noValidate>
+    <form ref={form} onSubmit={submit} noValidate>
       <Confirm
         {...confirm}
         isPossible={isPossible(values)}
@@ -205,5 +218,6 @@ export const FieldInput = ({ field, value, error, onChange }: FieldInputProps): 
   // The browser's own list can be searched by typing, and on a phone it opens the system's picker.
   if (choices) return <NativeSelect {...shared} data={withValue(choices, value)} />;
   if (kind === 'note') return <Textarea {...shared} rows={3} />;
+  if (kind === 'date') return <TextInput {...shared} type="date" max="9999-12-31" />;
   return <TextInput {...shared} inputMode={kind === 'amount' ? 'decimal' : 'text'} onPaste={paste} />;
 };

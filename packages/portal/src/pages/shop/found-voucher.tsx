@@ -39,7 +39,7 @@ export const FoundVoucher = ({ search = '' }: { readonly search: string | undefi
 };
 
 /** Three groups of four characters, with any spaces, dashes or quotes around them: `“7gkq m2xw94tb”` → `7GKQ-M2XW-94TB`. */
-const readVoucherCode = (typed: string): string | undefined => {
+export const readVoucherCode = (typed: string): string | undefined => {
   const words = typed
     .normalize('NFKC')
     .toUpperCase()

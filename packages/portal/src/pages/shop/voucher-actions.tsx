@@ -1,25 +1,50 @@
 // Vouchers that the shop gives to a customer, such as for a late delivery.
-import type { VoucherResponse } from '@ordermill/contracts';
-import type { ReactNode } from 'react';
-import { useGrantVoucher, useRevokeVoucher } from '../../api/shop.js';
+import { Checkbox, Stack } from '@mantine/core';
+import { useDebouncedValue } from '@mantine/hooks';
+import type { GrantVoucherBody, OrderResponse, VoucherResponse } from '@ordermill/contracts';
+import { useQuery } from '@tanstack/react-query';
+import { type ReactNode, useState } from 'react';
+import { customerOrdersQuery, useGrantVoucher, useRevokeVoucher } from '../../api/shop.js';
 import { currencyCodes, currencyLabel } from '../../format/currencies.js';
 import { dateOnly } from '../../format/dates.js';
 import { showMoney } from '../../format/money.js';
 import { priceProblem, readAmount } from '../../format/typed-numbers.js';
+import { isErased } from '../../format/words.js';
 import type { OrderProps } from '../order-view.js';
-import { FormDialog, required } from './form-dialog.js';
+import { CustomerChoice, useCustomerSearch } from './customer-choice.js';
+import { type Field, FieldInput, FormDialog, required } from './form-dialog.js';
+
+const expiryField: Field<'expiresAt'> = {
+  name: 'expiresAt',
+  label: 'Valid until',
+  description: 'To the end of this day. Leave it empty for the shop’s usual period.',
+  kind: 'date',
+};
+
+const buildGrant = (
+  userId: string,
+  { amount, currency, expiresAt }: Record<'amount' | 'currency' | 'expiresAt', string>,
+): GrantVoucherBody => ({
+  userId,
+  amount: readAmount(amount, currency).value ?? amount,
+  currency,
+  ...(expiresAt !== '' && { expiresAt: new Date(`${expiresAt}T23:59:59`).toISOString() }),
+});
 
 export const GrantVoucher = ({ order: { userId, currency, customer } }: OrderProps): ReactNode => (
   <FormDialog
     label="Give voucher…"
-    isOffered={!userId.startsWith('erased-')}
+    isOffered={!isErased(userId)}
     button={{ size: 'xs' }}
     title="Give a voucher"
-    fields={[{ name: 'amount', label: `Value in ${currency}`, kind: 'amount', check: (text) => priceProblem(text, currency) }]}
+    fields={[
+      { name: 'amount', label: `Value in ${currency}`, kind: 'amount', check: (text) => priceProblem(text, currency) },
+      expiryField,
+    ]}
     act="Give voucher"
     failed="The voucher was not given"
     action={useGrantVoucher()}
-    toBody={({ amount }) => ({ userId, amount: readAmount(amount, currency).value ?? amount, currency })}
+    toBody={(values) => buildGrant(userId, { ...values, currency })}
     done={describeGranted}
   >
     {customer?.name ?? 'The customer'} can use it at once, for one order in {currency}; any rest is lost. It stays valid if this
@@ -27,49 +52,76 @@ export const GrantVoucher = ({ order: { userId, currency, customer } }: OrderPro
   </FormDialog>
 );
 
-interface GrantProps {
-  /** The form suggests the customer and the currency, and the admin can change both. */
-  readonly userId: string | undefined;
-  readonly currency: string;
-}
+/** `suggestCustomer` gives the text with which the form opens. */
+export const GrantVoucherToAnyone = ({ suggestCustomer }: { readonly suggestCustomer: () => string }): ReactNode => {
+  const [typed, setTyped] = useState('');
+  const [isConfirmed, setConfirmed] = useState(false);
+  const text = typed.trim();
+  const [settledText] = useDebouncedValue(text, 300);
+  // While the admin types, nobody is chosen.
+  const search = useCustomerSearch(settledText === text ? text : '');
+  const chosen = search.customers && findMeantCustomer(text, search.customers);
+  const isUnknown = search.customers !== undefined && !chosen;
+  const shopCurrency = useQuery(customerOrdersQuery({ limit: '1' })).data?.data[0]?.currency;
+  const changeCustomer = (changed: string): void => {
+    setTyped(changed);
+    setConfirmed(false);
+  };
+  return (
+    <FormDialog
+      label="Give voucher…"
+      button={{ variant: 'filled' }}
+      title="Give a voucher"
+      fields={[
+        {
+          name: 'amount',
+          label: 'Value',
+          kind: 'amount',
+          flex: '1 1 100px',
+          check: (value, { currency }) => (currency ? priceProblem(value, currency) : required(value)),
+        },
+        {
+          name: 'currency',
+          label: 'Currency',
+          flex: '2 1 160px',
+          suggestion: chosen?.currency ?? shopCurrency ?? '',
+          choices: currencyCodes.map((code) => ({ value: code, label: currencyLabel(code) })),
+          check: required,
+        },
+        expiryField,
+      ]}
+      act="Give voucher"
+      failed="The voucher was not given"
+      isPossible={() => chosen !== undefined || (isUnknown && isConfirmed)}
+      onOpen={() => changeCustomer(suggestCustomer())}
+      action={useGrantVoucher()}
+      toBody={(values) => buildGrant(chosen?.userId ?? text, values)}
+      done={describeGranted}
+    >
+      <Stack gap="sm">
+        The customer can use it at once, for one order in its currency; any rest is lost.
+        <FieldInput field={customerField} value={typed} error={undefined} onChange={changeCustomer} />
+        {text !== '' && <CustomerChoice search={search} chosenId={chosen?.userId} onChoose={changeCustomer} />}
+        {isUnknown && (
+          <Checkbox
+            label={`No order has the customer id “${text}”. Give the voucher to exactly this id anyway.`}
+            style={{ overflowWrap: 'anywhere' }}
+            checked={isConfirmed}
+            onChange={({ currentTarget }) => setConfirmed(currentTarget.checked)}
+          />
+        )}
+      </Stack>
+    </FormDialog>
+  );
+};
 
-export const GrantVoucherToAnyone = (suggested: GrantProps): ReactNode => (
-  <FormDialog
-    label="Give voucher…"
-    button={{ variant: 'filled' }}
-    title="Give a voucher"
-    fields={[
-      {
-        name: 'userId',
-        label: 'Customer id',
-        description: 'As on the customer’s orders, not a name.',
-        value: suggested.userId,
-        check: required,
-      },
-      {
-        name: 'amount',
-        label: 'Value',
-        kind: 'amount',
-        flex: '1 1 100px',
-        check: (text, { currency = suggested.currency }) => priceProblem(text, currency),
-      },
-      {
-        name: 'currency',
-        label: 'Currency',
-        flex: '2 1 160px',
-        value: suggested.currency,
-        choices: currencyCodes.map((code) => ({ value: code, label: currencyLabel(code) })),
-      },
-    ]}
-    act="Give voucher"
-    failed="The voucher was not given"
-    action={useGrantVoucher()}
-    toBody={({ userId, amount, currency }) => ({ userId, amount: readAmount(amount, currency).value ?? amount, currency })}
-    done={describeGranted}
-  >
-    The customer can use it at once, for one order in its currency; any rest is lost.
-  </FormDialog>
-);
+const customerField: Field<'userId'> = { name: 'userId', label: 'Customer id, name or email', flex: 'none', isRequired: true };
+
+/** An id, or an email that only one customer has, needs no click. A name does, because the search also finds similar names. */
+const findMeantCustomer = (text: string, customers: readonly OrderResponse[]): OrderResponse | undefined => {
+  const withEmail = customers.filter(({ customer }) => customer?.email?.toLowerCase() === text.toLowerCase());
+  return customers.find(({ userId }) => userId === text) ?? (withEmail.length === 1 ? withEmail[0] : undefined);
+};
 
 const describeGranted = ({ code, expiresAt }: Pick<VoucherResponse, 'code' | 'expiresAt'>): string =>
   `The voucher ${code} can be used until ${dateOnly(expiresAt)}.`;

@@ -2,7 +2,7 @@ import { Group, Text } from '@mantine/core';
 import type { VoucherResponse } from '@ordermill/contracts';
 import type { ReactNode } from 'react';
 import { Money, StatusBadge } from '../../components/values.js';
-import { dateOnly } from '../../format/dates.js';
+import { dateAndTime, dateOnly } from '../../format/dates.js';
 import { voucherBadge } from '../../format/words.js';
 import { OrderLink } from './order-link.js';
 import { RevokeVoucher } from './voucher-actions.js';
@@ -25,7 +25,7 @@ export const VoucherItem = ({ voucher, children }: VoucherItemProps): ReactNode 
       </Group>
       {children}
       <Group justify="space-between" gap={4} mt={4}>
-        <Text size="sm" c="dimmed">
+        <Text component="div" size="sm" c="dimmed">
           <Money amount={amount} currency={currency} /> from {isGranted ? 'the shop' : <OrderLink id={orderId} />}
           {usedBy && (
             <>
@@ -33,9 +33,17 @@ export const VoucherItem = ({ voucher, children }: VoucherItemProps): ReactNode 
             </>
           )}
           {status === 'issued' && `, until ${dateOnly(expiresAt)}`}
+          <AdminActions voucher={voucher} />
         </Text>
         {isGranted && <RevokeVoucher voucher={voucher} />}
       </Group>
     </li>
   );
 };
+
+export const AdminActions = ({ voucher: { grantedBy, createdAt, revokedBy, revokedAt } }: VoucherItemProps): ReactNode => (
+  <Text component="div" size="xs" c="dimmed" style={{ overflowWrap: 'anywhere' }}>
+    {grantedBy && <div>{`Given by ${grantedBy}, ${dateAndTime(createdAt)}`}</div>}
+    {revokedAt && <div>{`Revoked by ${revokedBy}, ${dateAndTime(revokedAt)}`}</div>}
+  </Text>
+);

@@ -1,19 +1,21 @@
-import { Group, NativeSelect, Paper, Stack, Table, Text } from '@mantine/core';
+import { Box, Group, NativeSelect, Paper, Stack, Table, Text } from '@mantine/core';
 import type { CustomerVoucher } from '@ordermill/contracts';
 import { useQuery } from '@tanstack/react-query';
-import type { ReactNode } from 'react';
+import { type ReactNode, useRef } from 'react';
 import { withQuery } from '../../api/request.js';
-import { allVouchersQuery, shopOrdersQuery } from '../../api/shop.js';
+import { allVouchersQuery } from '../../api/shop.js';
 import { Message } from '../../components/message.js';
 import { PageHeader, useIsNarrow } from '../../components/page.js';
 import { Pager, useAddressFilter, useCursor } from '../../components/pager.js';
 import { Money, StatusBadge } from '../../components/values.js';
 import { dateOnly } from '../../format/dates.js';
-import { choicesOf, voucherBadge, voucherStatuses } from '../../format/words.js';
+import { choicesOf, isErased, voucherBadge, voucherStatuses } from '../../format/words.js';
 import { Loaded, SearchField, TextLink } from '../ops/parts.js';
+import { CustomerChoice, useCustomerSearch, useLatestOrder } from './customer-choice.js';
+import { readVoucherCode } from './found-voucher.js';
 import { OrderLink } from './order-link.js';
 import { GrantVoucherToAnyone, RevokeVoucher } from './voucher-actions.js';
-import { VoucherItem } from './voucher-item.js';
+import { AdminActions, VoucherItem } from './voucher-item.js';
 import { VoucherTotals } from './voucher-totals.js';
 import { customerName } from './words.js';
 
@@ -28,15 +30,21 @@ export const VouchersPage = (): ReactNode => {
   const { search } = filter;
   const status = statusChoices.find(({ value }) => value === filter.status)?.value ?? '';
   const query = useQuery(allVouchersQuery({ search, status, cursor: useCursor() }));
-  const newest = query.isPlaceholderData ? undefined : query.data?.data[0];
-  const customers = useCustomers(query.data?.data.length === 0 ? search : undefined);
-  const userId = suggestCustomerId(search, customers, newest);
+  const customerSearch = useCustomerSearch(search ?? '');
+  // Until the admin has chosen a customer, or while the customers are unknown, an empty list does not mean that they have no voucher.
+  const isSearchSettled = !search || customerSearch.customers?.length === 0 || customerSearch.customers?.[0]?.userId === search;
+  const filters = useRef<HTMLDivElement>(null);
+  // The URL has a new search only a moment after the admin has left the field, so this reads the field itself.
+  const suggestCustomer = (): string => {
+    const typed = filters.current?.querySelector('input')?.value ?? '';
+    return readVoucherCode(typed) ? '' : typed;
+  };
   const List = useIsNarrow() ? VoucherList : VoucherTable;
   return (
     <>
-      <PageHeader title="Vouchers" actions={<GrantVoucherToAnyone userId={userId} currency={newest?.currency ?? 'EUR'} />} />
+      <PageHeader title="Vouchers" actions={<GrantVoucherToAnyone suggestCustomer={suggestCustomer} />} />
       <VoucherTotals />
-      <Group component="search" align="flex-end" gap="sm" my="md">
+      <Group ref={filters} component="search" align="flex-end" gap="sm" my="md">
         <SearchField
           label="Search"
           placeholder="Code or customer"
@@ -52,66 +60,26 @@ export const VouchersPage = (): ReactNode => {
           onChange={({ currentTarget }) => choose({ status: currentTarget.value })}
         />
       </Group>
+      {search && (
+        <Box mb="md" maw={520}>
+          <CustomerChoice search={customerSearch} chosenId={search} onChoose={(userId) => choose({ search: userId })} />
+        </Box>
+      )}
       <Loaded query={query} what="vouchers">
         {({ data, nextCursor }) => (
           <div>
-            {data.length > 0 ? (
-              <List vouchers={data} />
-            ) : (
+            {data.length > 0 && <List vouchers={data} />}
+            {data.length === 0 && isSearchSettled && (
               <Message icon="search" title={isFiltered ? 'No voucher matches' : 'The shop has no vouchers yet'}>
-                {search ? (
-                  <CustomerHint search={search} customers={customers} />
-                ) : (
-                  'Vouchers that orders earn, and those that you give, appear here.'
-                )}
+                {search
+                  ? 'Type a whole code, or a customer’s id, name or email, and check the status.'
+                  : 'Vouchers that orders earn, and those that you give, appear here.'}
               </Message>
             )}
             <Pager nextCursor={nextCursor} />
           </div>
         )}
       </Loaded>
-    </>
-  );
-};
-
-/** The customer that a search has found, for the form. The search itself may be a name, and a voucher given to a name would reach nobody. */
-const suggestCustomerId = (
-  search: string | undefined,
-  customers: ReadonlyMap<string, string>,
-  newest: CustomerVoucher | undefined,
-): string | undefined => {
-  if (!search) return undefined;
-  const userId = customers.has(search) ? search : newest?.userId;
-  return userId?.startsWith('erased-') ? undefined : userId;
-};
-
-/** The names of the customers that a search may mean, by id. The voucher service knows only ids, so they come from the orders. */
-const useCustomers = (search: string | undefined): ReadonlyMap<string, string> => {
-  const { data, isPlaceholderData } = useQuery({
-    ...shopOrdersQuery({ search }),
-    enabled: search !== undefined,
-    refetchInterval: false,
-  });
-  const orders = search === undefined || isPlaceholderData ? [] : (data?.data ?? []);
-  return new Map(orders.map((order) => [order.userId, customerName(order)]));
-};
-
-interface HintProps {
-  readonly search: string;
-  readonly customers: ReadonlyMap<string, string>;
-}
-
-const CustomerHint = ({ search, customers }: HintProps): ReactNode => {
-  if (customers.has(search)) return `${customers.get(search)} has no such voucher.`;
-  if (customers.size === 0) return 'Type a whole code, or a customer’s id, name or email, and check the status.';
-  return (
-    <>
-      Show the vouchers of:
-      {[...customers].slice(0, 5).map(([userId, name]) => (
-        <Text key={userId} span inherit display="block" mt="xs" style={{ overflowWrap: 'anywhere' }}>
-          <TextLink to={withQuery('/shop/vouchers', { search: userId })}>{`${name} (${userId})`}</TextLink>
-        </Text>
-      ))}
     </>
   );
 };
@@ -165,8 +133,9 @@ const VoucherRow = ({ voucher }: { readonly voucher: CustomerVoucher }): ReactNo
       <Table.Td>
         {isGranted ? 'The shop' : <OrderLink id={orderId} />}
         <Text size="xs" c="dimmed">
-          {dateOnly(createdAt)}
+          {!voucher.grantedBy && dateOnly(createdAt)}
         </Text>
+        <AdminActions voucher={voucher} />
       </Table.Td>
       <Table.Td>
         <Group gap="xs">
@@ -190,11 +159,20 @@ const VoucherRow = ({ voucher }: { readonly voucher: CustomerVoucher }): ReactNo
   );
 };
 
-/** Leads to the customer's orders, which have their name. */
-const Customer = ({ userId }: { readonly userId: string }): ReactNode => (
-  <Text size="sm" truncate title={userId}>
-    <TextLink to={withQuery('/shop/orders', { search: userId })}>
-      {userId.startsWith('erased-') ? 'Erased customer' : userId}
-    </TextLink>
-  </Text>
-);
+/** The customer's name, which leads to their orders, and their id. */
+const Customer = ({ userId }: { readonly userId: string }): ReactNode => {
+  const { data: order, error } = useLatestOrder(userId);
+  const name = order ? customerName(order) : userId;
+  return (
+    <>
+      <Text size="sm" truncate title={name}>
+        <TextLink to={withQuery('/shop/orders', { search: userId })}>{isErased(userId) ? 'Erased customer' : name}</TextLink>
+      </Text>
+      <Text size="xs" c="dimmed" truncate>
+        {name !== userId && userId}
+        {order === null && 'No orders'}
+        {order === undefined && error && 'The name could not be loaded'}
+      </Text>
+    </>
+  );
+};
