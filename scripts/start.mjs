@@ -33,11 +33,8 @@ if (hasOtherOptions && (usesRabbitmq || (!hasName && options.join(' ') !== '--mi
   process.exit(isHelp ? 0 : 1);
 }
 
-if (usesRabbitmq) {
-  if (!isCheckout) fail('--rabbitmq works only in a clone of Ordermill. To use a RabbitMQ of your own, set AMQP_URL instead');
-  const { runOnRabbitmq } = await import('./run/rabbitmq.mjs');
-  await runOnRabbitmq({ isDemo: options.includes('--demo') }); // never resolves
-}
+if (usesRabbitmq && !isCheckout)
+  fail('--rabbitmq works only in a clone of Ordermill. To use a RabbitMQ of your own, set AMQP_URL instead');
 
 const ignoreInterrupts = onInterrupt(isMigration ? 1 : 0);
 await bootstrapProduct();
@@ -45,7 +42,11 @@ await bootstrapProduct();
 const { findProject, startProject } = await importProduct('cli', 'project');
 const project = findProject();
 
-if (project !== undefined) {
+if (usesRabbitmq) {
+  const { runOnRabbitmq } = await import('./run/rabbitmq.mjs');
+  untilHandled(ignoreInterrupts);
+  await runOnRabbitmq(options.includes('--demo'));
+} else if (project !== undefined) {
   untilHandled(ignoreInterrupts);
   await startProject(project, options);
 } else if (hasName) {

@@ -1,31 +1,44 @@
+// @ts-check
 // `npm start -- --rabbitmq`: the shop on a PostgreSQL and a RabbitMQ of its own.
 import { once } from 'node:events';
 import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { bootstrapProduct } from '../build/bootstrap.mjs';
-import { importProduct, productFile } from '../build/product.mjs';
+import { productFile } from '../build/product.mjs';
 import { fail, root } from '../shared/checkout.mjs';
-import { endGroup, isInterrupted, onInterrupt, startGroup } from '../shared/processes.mjs';
-import { DRAIN_MS, planServices, startServices } from './service-processes.mjs';
+import { environment, noteUnreadDotEnv } from '../shared/environment.mjs';
+import { endGroup, isInterrupted, onInterrupt, startPipedGroup } from '../shared/processes.mjs';
+import { freePortRange, guardChild, lockDirectory, startEmbeddedPostgres, startShopBroker, startTimeOf } from './built.mjs';
+import { planServices, startServices } from './service-processes.mjs';
 
+/** @typedef {(leader: import('node:child_process').ChildProcess) => void} Adopt */
+
+const DRAIN_MS = 10_000;
+
+/** @type {(line: string) => void} */
 const print = (line) => console.log(`ordermill ${line}`);
 
-/** Functions that each stop one thing. They run in reverse order, so the services end before their servers. */
+/**
+ * Functions that each stop one thing. They run in reverse order, so the services end before their servers.
+ * @type {(() => Promise<unknown>)[]}
+ */
 const stops = [];
+/** @type {Promise<void> | undefined} */
 let stopping;
 const stopAll = () => {
   stopping ??= (async () => {
-    while (stops.length > 0) await stops.pop()();
+    if (isInterrupted()) print('stopping the servers');
+    while (stops.length > 0) await stops.pop()?.();
   })();
   return stopping;
 };
 
-/** Never resolves: the process exits. */
-export const runOnRabbitmq = async ({ isDemo }) => {
+/**
+ * Never resolves: the process exits.
+ * @type {(isDemo: boolean) => Promise<never>}
+ */
+export const runOnRabbitmq = async (isDemo) => {
   onInterrupt(0, { graceMs: DRAIN_MS, cleanUp: stopAll });
-  await bootstrapProduct();
-  const { environment, noteUnreadDotEnv } = await import('../shared/environment.mjs');
   noteUnreadDotEnv();
   const variables = environment('defaults', 'embedded');
   refuseRealShop(variables);
@@ -37,6 +50,7 @@ export const runOnRabbitmq = async ({ isDemo }) => {
   process.exit(1);
 };
 
+/** @type {(variables: NodeJS.ProcessEnv) => void} */
 const refuseRealShop = (variables) => {
   const causes = ['DATABASE_URL', 'AMQP_URL'].filter((name) => variables[name]?.trim());
   if (variables.NODE_ENV?.trim() === 'production') causes.push('NODE_ENV=production');
@@ -44,9 +58,11 @@ const refuseRealShop = (variables) => {
     fail(`--rabbitmq starts servers of its own, for trying the shop. Unset ${causes.join(' and ')}, or leave out --rabbitmq`);
 };
 
-/** Resolves with a description of what has ended. */
+/**
+ * Resolves with a description of what has ended.
+ * @type {(variables: NodeJS.ProcessEnv, isDemo: boolean) => Promise<string>}
+ */
 const runUntilFailure = async (variables, isDemo) => {
-  const { freePortRange } = await importProduct('testbed', 'free-ports');
   const folder = join(variables.DATA_DIR?.trim() ? variables.DATA_DIR : '.data', 'rabbitmq');
   const brokerFolder = resolve(folder, 'broker');
   mkdirSync(folder, { recursive: true });
@@ -60,14 +76,14 @@ const runUntilFailure = async (variables, isDemo) => {
     ? { virtualHost: 'ordermill-demo', startsEmpty: !hasSamples(folder) }
     : { virtualHost: '/', startsEmpty: false };
   const [database, broker] = await Promise.all([
-    isDemo ? undefined : startDatabase(folder),
-    startBroker({ server, directory: brokerFolder, ...host }, adopt),
+    isDemo ? undefined : startDatabase(folder, variables, adopt),
+    startBroker({ server, directory: brokerFolder, ...host, adopt }),
   ]);
   if (isInterrupted()) return 'interrupted';
 
   if (!isDemo) print(`starting ${planned.map(({ name }) => name).join(', ')}, each as a process`);
   const env = { ...variables, DATA_DIR: folder, AMQP_URL: broker.url, DATABASE_URL: database?.url };
-  const shop = isDemo ? startDemo(env) : await startServices(planned, env);
+  const shop = isDemo ? startDemo(env) : startServices(planned, env);
   for (const { child } of shop.groups) adopt(child);
   stops.push(() => Promise.all(shop.groups.map((group) => group.end(DRAIN_MS))));
   const failure = Promise.race([
@@ -76,7 +92,7 @@ const runUntilFailure = async (variables, isDemo) => {
     ...(database ? [database.failure] : []),
   ]);
   if ((await Promise.race([failure, shop.ready])) === undefined) {
-    if (!isDemo) print(`ready on http://localhost:${planned.at(-1).port}`);
+    if (!isDemo) print(`ready on http://localhost:${planned.at(-1)?.port}`);
     print(`shows RabbitMQ's own pages on ${broker.pages} (${broker.login})`);
   }
   return failure;
@@ -85,11 +101,9 @@ const runUntilFailure = async (variables, isDemo) => {
 /**
  * Locks the folder, and ends the processes that a killed run has left. Returns a function that adopts a process group: the group gets SIGTERM
  * if this process is killed, and is recorded so that the next start can wait for its end.
+ * @type {(folder: string) => Promise<Adopt>}
  */
 const takeOver = async (folder) => {
-  const { lockDirectory } = await importProduct('standalone', 'embedded-postgres/data-directory');
-  const { startTimeOf } = await importProduct('standalone', 'embedded-postgres/processes');
-  const { guardChild } = await importProduct('testbed', 'guard');
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   stops.push(await lockDirectory(folder).catch((error) => fail(`cannot start in ${folder}: ${error.message}`)));
 
@@ -103,22 +117,23 @@ const takeOver = async (folder) => {
   rmSync(record, { force: true });
   return (leader) => {
     guardChild(leader, { isGroup: true });
-    void startTimeOf(leader.pid).then((startTime) => startTime && appendFileSync(record, `${leader.pid} ${startTime}\n`));
+    const { pid = 0 } = leader;
+    void startTimeOf(pid).then((startTime) => startTime && appendFileSync(record, `${pid} ${startTime}\n`));
   };
 };
 
+/** @type {(adopt: Adopt) => Promise<string>} */
 const findRabbitmq = async (adopt) => {
-  const { child, exited } = startGroup(process.execPath, [join(root, 'scripts/run/find-rabbitmq.mjs')], {
-    stdio: ['ignore', 'pipe', 'inherit'],
-  });
+  const { child, exited } = startPipedGroup(process.execPath, [join(root, 'scripts/run/find-rabbitmq.mjs')]);
+  child.stderr.pipe(process.stderr);
   adopt(child);
   const [path] = await Promise.all([text(child.stdout), exited]);
   if (path === '') throw new Error('found no RabbitMQ. Without --rabbitmq, the shop needs none');
   return path;
 };
 
-const startDatabase = async (dataDir) => {
-  const { startEmbeddedPostgres } = await importProduct('standalone', 'embedded-postgres');
+/** @type {(dataDir: string, variables: NodeJS.ProcessEnv, adopt: Adopt) => Promise<{ url: string, failure: Promise<string> }>} */
+const startDatabase = async (dataDir, variables, adopt) => {
   const starting = startEmbeddedPostgres({ dataDir, log: print });
   // A start that failed has nothing to stop, and is reported below.
   stops.push(() =>
@@ -127,20 +142,38 @@ const startDatabase = async (dataDir) => {
       () => undefined,
     ),
   );
-  const { url, exited } = await starting;
+  const { url, exited } = await starting.catch(({ cause }) => {
+    // The error's own text advises DATABASE_URL, which this command refuses.
+    throw new Error(`PostgreSQL did not start in ${dataDir}: ${cause.message}`, { cause });
+  });
+  await migrate({ ...variables, DATABASE_URL: url }, adopt);
   return { url, failure: exited.then(() => 'the shop cannot run without PostgreSQL') };
 };
 
-const startBroker = async (options, adopt) => {
-  const { startShopBroker } = await importProduct('testbed', 'rabbitmq/shop-broker');
+/**
+ * The services would migrate their databases themselves, but meanwhile the operations API would find none, and PostgreSQL would log errors.
+ * @type {(env: NodeJS.ProcessEnv, adopt: Adopt) => Promise<void>}
+ */
+const migrate = async (env, adopt) => {
+  const { child, exited } = startPipedGroup(process.execPath, [productFile('standalone', 'main'), '--migrate'], env);
+  adopt(child);
+  const [output, errors, outcome] = await Promise.all([text(child.stdout), text(child.stderr), exited]);
+  if (outcome !== 0) throw new Error(`the migration failed (${outcome})\n${output}${errors}`);
+};
+
+/** @type {(options: Parameters<typeof startShopBroker>[0]) => Promise<Awaited<ReturnType<typeof startShopBroker>> & { failure: Promise<string> }>} */
+const startBroker = async ({ adopt, ...options }) => {
   // Settings for another RabbitMQ could replace this one's data, password or addresses.
   for (const name of Object.keys(process.env)) if (name.startsWith('RABBITMQ_')) delete process.env[name];
+  /** @type {Promise<unknown>[]} */
   const endings = [];
+  /** @type {Adopt} */
   const adoptServer = (leader) => {
+    const { pid } = leader;
     adopt(leader);
     const ended = once(leader, 'close').catch(() => undefined);
     endings.push(ended);
-    if (leader.pid !== undefined) stops.push(() => Promise.all([endGroup(leader.pid, DRAIN_MS), ended]));
+    if (pid !== undefined) stops.push(() => Promise.all([endGroup(pid, DRAIN_MS), ended]));
   };
   const broker = await startShopBroker({ ...options, adopt: adoptServer });
   return {
@@ -149,21 +182,25 @@ const startBroker = async (options, adopt) => {
   };
 };
 
-/** A demo that has no samples yet, or whose folder was deleted, must not find the messages of an earlier one. */
+/**
+ * A demo that has no samples yet, or whose folder was deleted, must not find the messages of an earlier one.
+ * @type {(folder: string) => boolean}
+ */
 const hasSamples = (folder) => {
   const state = join(folder, 'demo-rabbitmq/samples');
   return existsSync(state) && readFileSync(state, 'utf8') === 'complete\n';
 };
 
-/** As `startServices`, for the demo's one process, which starts its own PostgreSQL and prints its own address. */
+/**
+ * As `startServices`, for the demo's one process, which starts its own PostgreSQL and prints its own address.
+ * @type {(env: NodeJS.ProcessEnv) => import('./service-processes.mjs').Running}
+ */
 const startDemo = (env) => {
-  const group = startGroup(process.execPath, [productFile('standalone', 'main'), '--demo'], {
-    env,
-    stdio: ['ignore', 'pipe', 'inherit'],
-  });
+  const group = startPipedGroup(process.execPath, [productFile('standalone', 'main'), '--demo'], env);
+  group.child.stderr.pipe(process.stderr);
   group.child.stdout.pipe(process.stdout);
   const ready = new Promise((settle) => {
-    group.child.stdout.on('data', (output) => output.includes('ordermill ready on') && settle());
+    group.child.stdout.on('data', (output) => output.includes('ordermill ready on') && settle(undefined));
   });
-  return { groups: [group], ready, ended: group.exited.then((outcome) => ({ name: 'the demo', outcome })) };
+  return { groups: [group], ready, ended: group.exited.then((outcome) => ({ name: 'the demo', outcome: String(outcome) })) };
 };

@@ -1,8 +1,8 @@
 import { parseArgs } from 'node:util';
 import { bootstrapProduct } from '../build/bootstrap.mjs';
 import { isInterrupted, onInterrupt } from '../shared/processes.mjs';
-import { DRAIN_MS, planServices, startServices } from './service-processes.mjs';
 
+const DRAIN_MS = 10_000;
 const FIRST_PORT = 8001;
 const HIGHEST_FIRST_PORT = 64_000;
 
@@ -48,10 +48,11 @@ if (help) {
 
 onInterrupt(0, { graceMs: DRAIN_MS });
 await bootstrapProduct();
+const { planServices, startServices } = await import('./service-processes.mjs');
 const { environment, noteUnreadDotEnv } = await import('../shared/environment.mjs');
 noteUnreadDotEnv();
 const variables = environment('defaults', 'local');
-const { groups, ready, ended } = await startServices(await planServices(variables, layout), variables);
+const { groups, ready, ended } = startServices(await planServices(variables, layout), variables);
 if ((await Promise.race([ended, ready])) === undefined)
   console.log(`ordermill ready on http://localhost:${variables.PORT.trim()}`);
 

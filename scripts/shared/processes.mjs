@@ -53,6 +53,13 @@ export const startGroup = (command, args, options = {}) => {
 };
 
 /**
+ * As `startGroup`, for a command whose output this process reads.
+ * @type {(command: string, args: readonly string[], env?: NodeJS.ProcessEnv) =>
+ *   Omit<ReturnType<typeof startGroup>, 'child'> & { child: import('node:child_process').ChildProcessWithoutNullStreams }}
+ */
+export const startPipedGroup = (command, args, env) => startGroup(command, args, { env, stdio: ['ignore', 'pipe', 'pipe'] });
+
+/**
  * Runs a command and resolves with its exit code or signal. After an interrupt it never resolves: `onInterrupt` ends this process.
  * @param {string} command
  * @param {readonly string[]} args

@@ -31,4 +31,5 @@ export const needsOfFolders = {
   'testbed/containers': { isHeavy: true, usesContainers: true },
   'testbed/deployments': { isHeavy: true },
   'testbed/own-shop': { usesBrowser: true },
+  'testbed/start': { isHeavy: true },
 };

@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { works } from '../commands.js';
 import { hasCopy, provideCopy } from './artifacts.js';
+import { quoteRabbitmqPaths } from './rabbitmq-scripts.js';
 
 export const hasMicromamba = (): boolean => works('micromamba', '--version');
 
@@ -12,6 +13,7 @@ export const fromCondaForge = (name: string): string => {
   const prefix = provideCopy(copy, (folder) => {
     const options = ['--yes', '--quiet', '--prefix', folder, '--override-channels', '--channel', 'conda-forge'];
     execFileSync('micromamba', ['create', ...options, name], { stdio: 'pipe' });
+    quoteRabbitmqPaths(join(folder, 'lib/rabbitmq/sbin'));
   });
   return join(prefix, 'bin');
 };

@@ -67,6 +67,10 @@ describe('Ordermill without a checkout', function () {
           .and.not.include('exec');
       });
 
+      it('says that --rabbitmq needs a clone', async () => {
+        await start('start --rabbitmq').printed('--rabbitmq works only in a clone');
+      });
+
       it('leaves out the code for tests', async () => {
         expect(await readdir(join(project, 'node_modules/ordermill/dist/node_modules/@ordermill')))
           .to.include('standalone')
