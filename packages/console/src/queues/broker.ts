@@ -6,6 +6,9 @@ export interface QueueStatus {
   /** Waiting messages. */
   readonly ready: number;
   readonly consumers: number;
+  /** Where the queue is, if not on RabbitMQ. */
+  readonly inMemory?: boolean;
+  readonly inDatabase?: boolean;
   /** The queue is missing or could not be counted, so its numbers mean nothing. */
   readonly unknown?: boolean;
 }

@@ -23,10 +23,11 @@ export class InProcessBroker implements Broker {
     const { bus } = this.options;
     const found = services.map(async (service) => {
       const { waiting, delayed, consumers } = bus.lengthsOf(service);
+      const letters = await this.deadLetters.count(service);
       const queues: readonly QueueStatus[] = [
-        { queue: service, role: 'events', ready: waiting, consumers },
-        { queue: `${service}.retry`, role: 'retry', ready: delayed, consumers: 0 },
-        { queue: `${service}.dlq`, role: 'dead letters', ready: await this.deadLetters.count(service), consumers: 0 },
+        { queue: service, role: 'events', ready: waiting, consumers, inMemory: true },
+        { queue: `${service}.retry`, role: 'retry', ready: delayed, consumers: 0, inMemory: true },
+        { queue: `${service}.dlq`, role: 'dead letters', ready: letters, consumers: 0, inDatabase: true },
       ];
       // As on RabbitMQ, a service without handlers has no queues, so it lacks no consumer.
       const hasSubscribed = (await bus.findQueue(service)) !== undefined;

@@ -20,6 +20,7 @@ describe('The operations pages of the portal', () => {
       [`/ops/dead-letters?subject=${order.id}`, 'Dead letters', 'payment.confirmed'],
       [`/ops/journeys/${order.id}`, 'Journey', 'payment.confirmed'],
       ['/ops/archive', 'Archive', 'order.created'],
+      ['/ops/queues', 'Queues', 'This shop runs without RabbitMQ'],
       ['/ops/timers', 'Timers', 'payment.expiry-due'],
       ['/ops/projections', 'Projections', 'View of the order service'],
       ['/ops/audit', 'Audit log', 'Service'],

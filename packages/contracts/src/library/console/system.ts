@@ -21,6 +21,7 @@ export const queueResponse = z.object({
   ready: z.int(),
   consumers: z.int(),
   inDatabase: z.boolean().optional().meta({ description: 'True for a queue in the tables of the service.' }),
+  inMemory: z.boolean().optional().meta({ description: 'True for a queue in the memory of a shop without RabbitMQ.' }),
   paused: z.boolean().optional().meta({ description: 'True while its consumer is paused.' }),
   unknown: z.boolean().optional().meta({ description: 'True when RabbitMQ lacks the queue or cannot count it.' }),
   postponed: z.int().optional().meta({ description: 'Those of `ready` that a handler has postponed with `RetryAfter`.' }),

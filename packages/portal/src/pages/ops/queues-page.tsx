@@ -19,7 +19,17 @@ export const QueuesPage = () => (
       <RefusedEvents />
       <Panel title="Queues">
         <Loaded query={useQuery(queuesQuery)} what="queues">
-          {({ data, unavailable }) => <Queues queues={data} unavailable={unavailable} />}
+          {({ data, unavailable }) => (
+            <>
+              {data.some(({ inMemory }) => inMemory) && (
+                <Text size="sm" mb="sm">
+                  This shop runs without RabbitMQ. Its queues are in memory, and its events stay in PostgreSQL until they are
+                  handled, so a restart loses none.
+                </Text>
+              )}
+              <Queues queues={data} unavailable={unavailable} />
+            </>
+          )}
         </Loaded>
       </Panel>
       <Panel title="Relays">
@@ -56,14 +66,14 @@ const Queues = ({ queues, unavailable }: QueuesProps) => (
         </Table.Tr>
       </Table.Thead>
       <Table.Tbody>
-        {queues.map(({ queue, service, role, ready, consumers, inDatabase, paused, postponed = 0 }) => (
+        {queues.map(({ queue, service, role, ready, consumers, inDatabase, inMemory, paused, postponed = 0 }) => (
           <Table.Tr key={queue}>
             <Table.Th scope="row">
               {queue}
-              {inDatabase && (
+              {(inDatabase || inMemory) && (
                 <Text span size="sm" c="dimmed">
                   {' '}
-                  in PostgreSQL
+                  in {inMemory ? 'memory' : 'PostgreSQL'}
                 </Text>
               )}
             </Table.Th>
