@@ -72,7 +72,7 @@ describe('The tab Vouchers', () => {
     await expect(who).toHaveValue('alan');
     await dialog.getByRole('button', { name: /Alan Turing/, pressed: false }).waitFor();
     await expect(give).toBeDisabled();
-    await dialog.getByRole('checkbox', { name: 'No order has the customer id “alan”' }).check();
+    await dialog.getByRole('checkbox', { name: 'No customer with the id “alan”' }).check();
     await expect(give).toBeEnabled();
     await who.fill('newcomer');
     await expect(dialog.getByRole('checkbox', { name: '“newcomer”' })).not.toBeChecked();

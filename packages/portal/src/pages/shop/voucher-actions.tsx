@@ -104,7 +104,7 @@ export const GrantVoucherToAnyone = ({ suggestCustomer }: { readonly suggestCust
         {text !== '' && <CustomerChoice search={search} chosenId={chosen?.userId} onChoose={changeCustomer} />}
         {isUnknown && (
           <Checkbox
-            label={`No order has the customer id “${text}”. Give the voucher to exactly this id anyway.`}
+            label={`No customer with the id “${text}” has ordered. Give the voucher to exactly this id anyway.`}
             style={{ overflowWrap: 'anywhere' }}
             checked={isConfirmed}
             onChange={({ currentTarget }) => setConfirmed(currentTarget.checked)}
