@@ -18,6 +18,9 @@ const DRAIN_MS = 10_000;
 /** @type {(line: string) => void} */
 const print = (line) => console.log(`ordermill ${line}`);
 
+/** @type {(error: unknown) => string} */
+const describeError = (error) => (error instanceof Error ? error.message : String(error));
+
 /**
  * Functions that each stop one thing. They run in reverse order, so the services end before their servers.
  * @type {(() => Promise<unknown>)[]}
@@ -42,7 +45,7 @@ export const runOnRabbitmq = async (isDemo) => {
   noteUnreadDotEnv();
   const variables = environment('defaults', 'embedded');
   refuseRealShop(variables);
-  const problem = await runUntilFailure(variables, isDemo).catch((error) => error.message);
+  const problem = await runUntilFailure(variables, isDemo).catch(describeError);
   // After Ctrl-C, `onInterrupt` ends this process.
   if (isInterrupted()) await new Promise(() => {});
   console.error(`ordermill: ${problem}`);
@@ -64,16 +67,19 @@ const refuseRealShop = (variables) => {
  */
 const runUntilFailure = async (variables, isDemo) => {
   const folder = join(variables.DATA_DIR?.trim() ? variables.DATA_DIR : '.data', 'rabbitmq');
-  const brokerFolder = resolve(folder, 'broker');
-  mkdirSync(folder, { recursive: true });
+  // The demo's queues lie in its own folder, so that deleting the folder starts it afresh. Deleting only its virtual host can leave RabbitMQ
+  // unable to declare the queues again.
+  const home = isDemo ? join(folder, 'demo-rabbitmq') : folder;
+  const brokerFolder = resolve(home, 'broker');
+  mkdirSync(home, { recursive: true });
   const adopt = await takeOver(brokerFolder);
   // The demo needs no plan, but a taken port should stop it before the download too.
   const planned = await planServices(variables, { replicas: 1, firstPort: await freePortRange(10) });
   const server = await findRabbitmq(adopt);
 
-  print(`starting ${isDemo ? 'RabbitMQ' : 'PostgreSQL and RabbitMQ'} in ${folder}`);
+  print(`starting ${isDemo ? 'RabbitMQ' : 'PostgreSQL and RabbitMQ'} in ${home}`);
   const host = isDemo
-    ? { virtualHost: 'ordermill-demo', startsEmpty: !hasSamples(folder) }
+    ? { virtualHost: 'ordermill-demo', startsEmpty: !hasSamples(home) }
     : { virtualHost: '/', startsEmpty: false };
   const [database, broker] = await Promise.all([
     isDemo ? undefined : startDatabase(folder, variables, adopt),
@@ -105,7 +111,11 @@ const runUntilFailure = async (variables, isDemo) => {
  */
 const takeOver = async (folder) => {
   mkdirSync(folder, { recursive: true, mode: 0o700 });
-  stops.push(await lockDirectory(folder).catch((error) => fail(`cannot start in ${folder}: ${error.message}`)));
+  stops.push(
+    await lockDirectory(folder).catch((/** @type {unknown} */ error) =>
+      fail(`cannot start in ${folder}: ${describeError(error)}`),
+    ),
+  );
 
   const record = join(folder, 'processes');
   const lines = existsSync(record) ? readFileSync(record, 'utf8') : '';
@@ -142,9 +152,10 @@ const startDatabase = async (dataDir, variables, adopt) => {
       () => undefined,
     ),
   );
-  const { url, exited } = await starting.catch(({ cause }) => {
+  const { url, exited } = await starting.catch((/** @type {unknown} */ error) => {
+    const { cause } = /** @type {Error} */ (error);
     // The error's own text advises DATABASE_URL, which this command refuses.
-    throw new Error(`PostgreSQL did not start in ${dataDir}: ${cause.message}`, { cause });
+    throw new Error(`PostgreSQL did not start in ${dataDir}: ${describeError(cause)}`, { cause });
   });
   await migrate({ ...variables, DATABASE_URL: url }, adopt);
   return { url, failure: exited.then(() => 'the shop cannot run without PostgreSQL') };
@@ -183,11 +194,11 @@ const startBroker = async ({ adopt, ...options }) => {
 };
 
 /**
- * A demo that has no samples yet, or whose folder was deleted, must not find the messages of an earlier one.
+ * A demo that was interrupted while it added its samples drops its databases, and so must not find its old messages.
  * @type {(folder: string) => boolean}
  */
 const hasSamples = (folder) => {
-  const state = join(folder, 'demo-rabbitmq/samples');
+  const state = join(folder, 'samples');
   return existsSync(state) && readFileSync(state, 'utf8') === 'complete\n';
 };
 

@@ -16,7 +16,7 @@ export interface ShopBrokerOptions {
   readonly directory: string;
   /** Created if it is missing. */
   readonly virtualHost: string;
-  /** Whether to delete what the virtual host holds. */
+  /** Whether to delete the broker's data first. */
   readonly startsEmpty: boolean;
   /** Gets each process, and must end it. */
   readonly adopt: (leader: ChildProcess) => void;
@@ -26,8 +26,9 @@ export const startShopBroker = async (options: ShopBrokerOptions): Promise<{ url
   const { server, directory, virtualHost, startsEmpty, adopt } = options;
   const passwordFile = join(directory, 'password');
   const completeFile = join(directory, 'complete');
-  if (!existsSync(completeFile)) {
-    // An interrupted first start can leave data that RabbitMQ cannot open. No service has used that data.
+  // An interrupted first start can leave data that RabbitMQ cannot open. No service has used that data.
+  if (startsEmpty || !existsSync(completeFile)) {
+    rmSync(completeFile, { force: true });
     rmSync(join(directory, 'data'), { recursive: true, force: true });
     writeFileSync(passwordFile, randomBytes(16).toString('hex'), { mode: 0o600, flush: true });
   }
@@ -45,17 +46,13 @@ export const startShopBroker = async (options: ShopBrokerOptions): Promise<{ url
 
   const pages = `http://127.0.0.1:${port}`;
   const headers = { authorization: `Basic ${btoa(`${user}:${password}`)}`, 'content-type': 'application/json' };
-  const send = async (method: string, path: string, body = {}): Promise<void> => {
-    const answer = await fetch(`${pages}/api/${path}`, { method, headers, body: JSON.stringify(body) });
-    if (!answer.ok) throw new Error(`RabbitMQ answered ${method} ${path} with ${answer.status}: ${await answer.text()}`);
+  const put = async (path: string, body = {}): Promise<void> => {
+    const answer = await fetch(`${pages}/api/${path}`, { method: 'PUT', headers, body: JSON.stringify(body) });
+    if (!answer.ok) throw new Error(`RabbitMQ answered PUT ${path} with ${answer.status}: ${await answer.text()}`);
   };
   const host = encodeURIComponent(virtualHost);
-  await send('PUT', `vhosts/${host}`);
-  if (startsEmpty) {
-    await send('DELETE', `vhosts/${host}`);
-    await send('PUT', `vhosts/${host}`);
-  }
-  await send('PUT', `permissions/${host}/${user}`, { configure: '.*', write: '.*', read: '.*' });
+  await put(`vhosts/${host}`);
+  await put(`permissions/${host}/${user}`, { configure: '.*', write: '.*', read: '.*' });
   writeFileSync(completeFile, '', { flush: true });
   const url = `amqp://${user}:${password}@127.0.0.1:${broker.port}/${host}`;
   return { url, pages, login: `user ${user}, password ${password}` };

@@ -76,7 +76,10 @@ describe('npm start -- --rabbitmq, in rarer cases,', function () {
   });
 
   it('keeps the dead letter of the demo in its own virtual host, and forgets it when the demo starts afresh', async () => {
-    for (const _ of ['first start', 'afresh']) {
+    const interrupted = startCommand(env, '--demo');
+    await interrupted.says(/"level":40.*"type":"order\.sent"/); // the sample that fails is now in a queue
+    await interrupt(interrupted);
+    for (const _ of ['after an interrupted start', 'after deleting its folder']) {
       const demo = await startShop(env, '--demo');
       const letters = await until(
         () => peek(demo, 'ordermill-demo/ordermill.voucher.dlq'),

@@ -70,7 +70,7 @@ const Queues = ({ queues, unavailable }: QueuesProps) => (
           <Table.Tr key={queue}>
             <Table.Th scope="row">
               {queue}
-              {(inDatabase || inMemory) && (
+              {(inDatabase ?? inMemory) && (
                 <Text span size="sm" c="dimmed">
                   {' '}
                   in {inMemory ? 'memory' : 'PostgreSQL'}
