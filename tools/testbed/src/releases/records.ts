@@ -7,13 +7,13 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
-  rmSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync, gzipSync } from 'node:zlib';
+import { guard } from '../guard.js';
 
 export const repository = fileURLToPath(new URL('../../../../../', import.meta.url));
 
@@ -98,7 +98,8 @@ let scratch: string | undefined;
 const createScratch = (): string => {
   mkdirSync(join(repository, '.artifacts'), { recursive: true });
   const folder = mkdtempSync(join(repository, '.artifacts', 'releases-'));
-  process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
+  // Deleting thousands of files in this process could delay its exit so long that the test runner suspects an open handle.
+  guard(folder, { signal: 'KILL', keep: false });
   return folder;
 };
 
