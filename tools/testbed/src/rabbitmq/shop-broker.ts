@@ -1,8 +1,8 @@
 // The broker of `npm start -- --rabbitmq`. Unlike the brokers of tests, it keeps its data, and has management pages and a password.
 import type { ChildProcess } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { preferPort } from '../free-ports.js';
 import { localRabbitmq } from './local.js';
 
@@ -23,7 +23,11 @@ export interface ShopBrokerOptions {
 }
 
 export const startShopBroker = async (options: ShopBrokerOptions): Promise<{ url: string; pages: string; login: string }> => {
-  const { server, directory, virtualHost, startsEmpty, adopt } = options;
+  const { server, virtualHost, startsEmpty, adopt } = options;
+  const directory = realpathSync(options.directory);
+  // With an apostrophe RabbitMQ 3.10 hangs, and with a letter beyond Latin-1 it crashes.
+  if (/'|[^ -ÿ]/.test(directory))
+    throw new Error(`RabbitMQ cannot run in ${directory}. Set DATA_DIR to a path without apostrophes or letters beyond Latin-1`);
   const passwordFile = join(directory, 'password');
   const completeFile = join(directory, 'complete');
   // An interrupted first start can leave data that RabbitMQ cannot open. No service has used that data.
@@ -31,7 +35,7 @@ export const startShopBroker = async (options: ShopBrokerOptions): Promise<{ url
     rmSync(completeFile, { force: true });
     rmSync(join(directory, 'data'), { recursive: true, force: true });
     writeFileSync(passwordFile, randomBytes(16).toString('hex'), { mode: 0o600, flush: true });
-  }
+  } else refuseMovedData(readFileSync(completeFile, 'utf8'), directory);
   const password = readFileSync(passwordFile, 'utf8').trim();
   const port = await preferPort(USUAL_MANAGEMENT_PORT);
   const config = [
@@ -53,7 +57,14 @@ export const startShopBroker = async (options: ShopBrokerOptions): Promise<{ url
   const host = encodeURIComponent(virtualHost);
   await put(`vhosts/${host}`);
   await put(`permissions/${host}/${user}`, { configure: '.*', write: '.*', read: '.*' });
-  writeFileSync(completeFile, '', { flush: true });
+  writeFileSync(completeFile, directory, { flush: true });
   const url = `amqp://${user}:${password}@127.0.0.1:${broker.port}/${host}`;
   return { url, pages, login: `user ${user}, password ${password}` };
+};
+
+/** Each queue stores its absolute path. After a move, it would write to the old folder and never become ready. */
+const refuseMovedData = (origin: string, directory: string): void => {
+  if (origin === '' || origin === directory) return;
+  const advice = `Move that folder back, or delete ${dirname(directory)} with its orders to start afresh`;
+  throw new Error(`RabbitMQ's queues work only in ${dirname(origin)}, where they were created. ${advice}`);
 };

@@ -1,8 +1,9 @@
 import { existsSync, readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
+import { mkdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { eventually, freePort, programOrSkip, stopPrograms, temporaryDirectory } from '../../src/index.js';
+import { startShopBroker } from '../../src/rabbitmq/shop-broker.js';
 import { deliverOrder } from '../support/newcomer.js';
 import { listDescendants, listSurvivors, type Shop, startCommand, startShop } from './rabbitmq-shop.js';
 
@@ -76,6 +77,20 @@ describe('npm start -- --rabbitmq', function () {
     await eventually(() => expect(listSurvivors(processes)).to.deep.equal([]));
     expect(shop.program.stderr()).not.to.contain('unexpectedly');
   });
+
+  it('refuses data that was moved, whose queues would never become ready', async () => {
+    const moved = join(directory, 'moved');
+    await rename(env.DATA_DIR, moved);
+    await expectRefusal({ DATA_DIR: moved }, `${join('my data', 'rabbitmq')}, where they were created`);
+  });
+
+  for (const name of ["Ada's shop", 'Документы'])
+    it(`refuses the folder ${name}, in which RabbitMQ would hang or crash`, async () => {
+      const folder = join(directory, name);
+      await mkdir(folder);
+      const options = { server: 'unused', directory: folder, virtualHost: '/', startsEmpty: false, adopt: () => expect.fail() };
+      expect(await startShopBroker(options).catch(String)).to.contain('Set DATA_DIR');
+    });
 });
 
 /** As `/proc/net/tcp` writes them. */
