@@ -30,8 +30,10 @@ export const useCustomerSearch = (text: string) => {
   return { query: bySearch, customers, hasMore: customers.length > maxShown || bySearch.data.nextCursor !== null };
 };
 
+export type CustomerSearch = ReturnType<typeof useCustomerSearch>;
+
 interface CustomerChoiceProps {
-  readonly search: ReturnType<typeof useCustomerSearch>;
+  readonly search: CustomerSearch;
   readonly chosenId: string | undefined;
   readonly onChoose: (userId: string) => void;
 }
@@ -60,7 +62,7 @@ export const CustomerChoice = ({ search: { query, customers, hasMore }, chosenId
               </Text>
             </Button>
           ))}
-          {hasMore && <Text size="sm">More customers may match. Type the whole name or the email.</Text>}
+          {hasMore && <Text size="sm">Further orders match, which may belong to other customers.</Text>}
         </Stack>
       )}
     </Loaded>

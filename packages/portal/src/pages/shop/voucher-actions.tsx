@@ -11,7 +11,7 @@ import { showMoney } from '../../format/money.js';
 import { priceProblem, readAmount } from '../../format/typed-numbers.js';
 import { isErased } from '../../format/words.js';
 import type { OrderProps } from '../order-view.js';
-import { CustomerChoice, useCustomerSearch } from './customer-choice.js';
+import { CustomerChoice, type CustomerSearch, useCustomerSearch } from './customer-choice.js';
 import { type Field, FieldInput, FormDialog, required } from './form-dialog.js';
 
 const expiryField: Field<'expiresAt'> = {
@@ -60,7 +60,7 @@ export const GrantVoucherToAnyone = ({ suggestCustomer }: { readonly suggestCust
   const [settledText] = useDebouncedValue(text, 300);
   // While the admin types, nobody is chosen.
   const search = useCustomerSearch(settledText === text ? text : '');
-  const chosen = search.customers && findMeantCustomer(text, search.customers);
+  const chosen = findMeantCustomer(text, search);
   const isUnknown = search.customers !== undefined && !chosen;
   const shopCurrency = useQuery(customerOrdersQuery({ limit: '1' })).data?.data[0]?.currency;
   const changeCustomer = (changed: string): void => {
@@ -118,9 +118,9 @@ export const GrantVoucherToAnyone = ({ suggestCustomer }: { readonly suggestCust
 const customerField: Field<'userId'> = { name: 'userId', label: 'Customer id, name or email', flex: 'none', isRequired: true };
 
 /** An id, or an email that only one customer has, needs no click. A name does, because the search also finds similar names. */
-const findMeantCustomer = (text: string, customers: readonly OrderResponse[]): OrderResponse | undefined => {
+const findMeantCustomer = (text: string, { customers = [], hasMore }: CustomerSearch): OrderResponse | undefined => {
   const withEmail = customers.filter(({ customer }) => customer?.email?.toLowerCase() === text.toLowerCase());
-  return customers.find(({ userId }) => userId === text) ?? (withEmail.length === 1 ? withEmail[0] : undefined);
+  return customers.find(({ userId }) => userId === text) ?? (withEmail.length === 1 && !hasMore ? withEmail[0] : undefined);
 };
 
 const describeGranted = ({ code, expiresAt }: Pick<VoucherResponse, 'code' | 'expiresAt'>): string =>
