@@ -1,5 +1,6 @@
 // @ts-check
-// Prints the path of rabbitmq-server, which it may have to download. A download blocks its process, which then could not react to Ctrl-C.
+// Prints the path of rabbitmq-server, and downloads it if necessary. The download is synchronous, so rabbitmq.mjs runs this file as a child
+// process and can still react to Ctrl-C.
 import { fail } from '../shared/checkout.mjs';
 import { findProgram } from './built.mjs';
 

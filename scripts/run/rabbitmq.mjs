@@ -66,29 +66,28 @@ const refuseRealShop = (variables) => {
  * @type {(variables: NodeJS.ProcessEnv, isDemo: boolean) => Promise<string>}
  */
 const runUntilFailure = async (variables, isDemo) => {
-  const folder = join(variables.DATA_DIR?.trim() ? variables.DATA_DIR : '.data', 'rabbitmq');
-  // The demo's queues lie in its own folder, so that deleting the folder starts it afresh. Deleting only its virtual host can leave RabbitMQ
-  // unable to declare the queues again.
-  const home = isDemo ? join(folder, 'demo-rabbitmq') : folder;
-  const brokerFolder = resolve(home, 'broker');
-  mkdirSync(home, { recursive: true });
+  const dataDir = join(variables.DATA_DIR?.trim() ? variables.DATA_DIR : '.data', 'rabbitmq');
+  // With AMQP_URL, the demo keeps its data in `demo-rabbitmq`. Its queues lie there too, so that deleting that folder starts it afresh.
+  const shopFolder = isDemo ? join(dataDir, 'demo-rabbitmq') : dataDir;
+  const brokerFolder = resolve(shopFolder, 'broker');
+  mkdirSync(shopFolder, { recursive: true });
   const adopt = await takeOver(brokerFolder);
-  // The demo needs no plan, but a taken port should stop it before the download too.
+  // This checks the ports before the slow download. The demo is one process, so it needs only the check and not the list of processes.
   const planned = await planServices(variables, { replicas: 1, firstPort: await freePortRange(10) });
   const server = await findRabbitmq(adopt);
 
-  print(`starting ${isDemo ? 'RabbitMQ' : 'PostgreSQL and RabbitMQ'} in ${home}`);
-  const host = isDemo
-    ? { virtualHost: 'ordermill-demo', startsEmpty: !hasSamples(home) }
+  print(`starting ${isDemo ? 'RabbitMQ' : 'PostgreSQL and RabbitMQ'} in ${shopFolder}`);
+  const brokerOptions = isDemo
+    ? { virtualHost: 'ordermill-demo', startsEmpty: !hasSamples(shopFolder) }
     : { virtualHost: '/', startsEmpty: false };
   const [database, broker] = await Promise.all([
-    isDemo ? undefined : startDatabase(folder, variables, adopt),
-    startBroker({ server, directory: brokerFolder, ...host, adopt }),
+    isDemo ? undefined : startDatabase(dataDir, variables, adopt),
+    startBroker({ server, directory: brokerFolder, ...brokerOptions, adopt }),
   ]);
   if (isInterrupted()) return 'interrupted';
 
   if (!isDemo) print(`starting ${planned.map(({ name }) => name).join(', ')}, each as a process`);
-  const env = { ...variables, DATA_DIR: folder, AMQP_URL: broker.url, DATABASE_URL: database?.url };
+  const env = { ...variables, DATA_DIR: dataDir, AMQP_URL: broker.url, DATABASE_URL: database?.url };
   const shop = isDemo ? startDemo(env) : startServices(planned, env);
   for (const { child } of shop.groups) adopt(child);
   stops.push(() => Promise.all(shop.groups.map((group) => group.end(DRAIN_MS))));
@@ -99,7 +98,7 @@ const runUntilFailure = async (variables, isDemo) => {
   ]);
   if ((await Promise.race([failure, shop.ready])) === undefined) {
     if (!isDemo) print(`ready on http://localhost:${planned.at(-1)?.port}`);
-    print(`shows RabbitMQ's own pages on ${broker.pages} (${broker.login})`);
+    print(`shows RabbitMQ's management pages on ${broker.pages} (${broker.login})`);
   }
   return failure;
 };
@@ -194,7 +193,7 @@ const startBroker = async ({ adopt, ...options }) => {
 };
 
 /**
- * A demo that was interrupted while it added its samples drops its databases, and so must not find its old messages.
+ * Whether the demo has finished adding its sample orders. If not, it drops its databases, so the broker must start empty too.
  * @type {(folder: string) => boolean}
  */
 const hasSamples = (folder) => {

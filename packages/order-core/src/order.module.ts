@@ -106,6 +106,6 @@ export const plainOrderModule = defineService<OrderSettings>({
   },
 });
 
-// Every shop runs this module. The call binds the exported subclasses of four use cases and of `LiveUpdates`, and wraps the repository and the
-// timeline, so that programs for earlier releases keep working. Each class still gets the arguments that its line above names.
+// To keep programs for earlier releases working, `withReleasedClasses` binds the exported subclasses of four use cases and of `LiveUpdates`, and
+// wraps the repository and the timeline. Every shop runs those subclasses, with the dependencies that `wire` lists.
 export const orderModule = withReleasedClasses(plainOrderModule);

@@ -6,7 +6,7 @@ export interface QueueStatus {
   /** Waiting messages. */
   readonly ready: number;
   readonly consumers: number;
-  /** Where the queue is, if not on RabbitMQ. */
+  /** A queue of the in-process bus is `inMemory`, and one in a service's tables is `inDatabase`. A RabbitMQ queue is neither. */
   readonly inMemory?: boolean;
   readonly inDatabase?: boolean;
   /** The queue is missing or could not be counted, so its numbers mean nothing. */

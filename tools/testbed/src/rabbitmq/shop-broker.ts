@@ -18,7 +18,7 @@ export interface ShopBrokerOptions {
   readonly virtualHost: string;
   /** Whether to delete the broker's data first. */
   readonly startsEmpty: boolean;
-  /** Gets each process, and must end it. */
+  /** Called with epmd and with the server as each starts, in a process group of its own. The caller must stop these groups later. */
   readonly adopt: (leader: ChildProcess) => void;
 }
 

@@ -20,7 +20,7 @@ export interface Shop {
 
 export const startShop = async (env: Environment, ...options: readonly string[]): Promise<Shop> => {
   const program = startCommand(env, ...options);
-  const line = await program.says(/own pages on (.*)\n/);
+  const line = await program.says(/management pages on (.*)\n/);
   const [, pages = '', user, password] = /^(\S+) \(user (\w+), password (\w+)\)$/.exec(line) ?? expect.fail(line);
   const headers = { authorization: `Basic ${btoa(`${user}:${password}`)}`, 'content-type': 'application/json' };
   const manage: Shop['manage'] = async (path, request) => {

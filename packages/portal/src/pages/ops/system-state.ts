@@ -2,7 +2,7 @@ import { useQuery } from '@tanstack/react-query';
 import { problemsQuery, projectionsQuery, queuesQuery, relaysQuery, timersQuery } from '../../api/operations.js';
 import { useSession } from '../../api/session.js';
 
-/** Reads what `ordermill status` checks. `polling` replaces the intervals of the console. */
+/** Reads what `ordermill status` checks. Pass `polling` to override how often each query is refreshed. */
 export const useSystemState = (polling?: { readonly refetchInterval: number }) => {
   const queues = useQuery({ ...queuesQuery, ...polling });
   const relays = useQuery({ ...relaysQuery, ...polling });

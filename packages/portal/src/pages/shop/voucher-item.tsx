@@ -33,7 +33,7 @@ export const VoucherItem = ({ voucher, children }: VoucherItemProps): ReactNode 
             </>
           )}
           {status === 'issued' && `, until ${dateOnly(expiresAt)}`}
-          <AdminActions voucher={voucher} />
+          <AuditLines voucher={voucher} />
         </Text>
         {isGranted && <RevokeVoucher voucher={voucher} />}
       </Group>
@@ -41,7 +41,7 @@ export const VoucherItem = ({ voucher, children }: VoucherItemProps): ReactNode 
   );
 };
 
-export const AdminActions = ({ voucher: { grantedBy, createdAt, revokedBy, revokedAt } }: VoucherItemProps): ReactNode => (
+export const AuditLines = ({ voucher: { grantedBy, createdAt, revokedBy, revokedAt } }: VoucherItemProps): ReactNode => (
   <Text component="div" size="xs" c="dimmed" style={{ overflowWrap: 'anywhere' }}>
     {grantedBy && <div>{`Given by ${grantedBy}, ${dateAndTime(createdAt)}`}</div>}
     {revokedAt && <div>{`Revoked by ${revokedBy}, ${dateAndTime(revokedAt)}`}</div>}

@@ -15,7 +15,7 @@ import { CustomerChoice, useCustomerSearch, useLatestOrder } from './customer-ch
 import { readVoucherCode } from './found-voucher.js';
 import { OrderLink } from './order-link.js';
 import { GrantVoucherToAnyone, RevokeVoucher } from './voucher-actions.js';
-import { AdminActions, VoucherItem } from './voucher-item.js';
+import { AuditLines, VoucherItem } from './voucher-item.js';
 import { VoucherTotals } from './voucher-totals.js';
 import { customerName } from './words.js';
 
@@ -31,8 +31,8 @@ export const VouchersPage = (): ReactNode => {
   const status = statusChoices.find(({ value }) => value === filter.status)?.value ?? '';
   const query = useQuery(allVouchersQuery({ search, status, cursor: useCursor() }));
   const customerSearch = useCustomerSearch(search ?? '');
-  // Until the admin has chosen a customer, or while the customers are unknown, an empty list does not mean that they have no voucher.
-  const isSearchSettled = !search || customerSearch.customers?.length === 0 || customerSearch.customers?.[0]?.userId === search;
+  // The voucher service cannot search by name or email, so an empty list counts only if the text is a customer's id or matches no customer.
+  const canSayNoMatch = !search || customerSearch.customers?.length === 0 || customerSearch.customers?.[0]?.userId === search;
   const filters = useRef<HTMLDivElement>(null);
   // The URL has a new search only a moment after the admin has left the field, so this reads the field itself.
   const suggestCustomer = (): string => {
@@ -69,7 +69,7 @@ export const VouchersPage = (): ReactNode => {
         {({ data, nextCursor }) => (
           <div>
             {data.length > 0 && <List vouchers={data} />}
-            {data.length === 0 && isSearchSettled && (
+            {data.length === 0 && canSayNoMatch && (
               <Message icon="search" title={isFiltered ? 'No voucher matches' : 'The shop has no vouchers yet'}>
                 {search
                   ? 'Type a whole code, or a customer’s id, name or email, and check the status.'
@@ -135,7 +135,7 @@ const VoucherRow = ({ voucher }: { readonly voucher: CustomerVoucher }): ReactNo
         <Text size="xs" c="dimmed">
           {!voucher.grantedBy && dateOnly(createdAt)}
         </Text>
-        <AdminActions voucher={voucher} />
+        <AuditLines voucher={voucher} />
       </Table.Td>
       <Table.Td>
         <Group gap="xs">

@@ -1,7 +1,12 @@
 import type { Page, VoucherListQuery } from '@ordermill/contracts';
 import { type Database, readPage, toViewRow, type ViewRow, viewTimes } from '@ordermill/eventing/event-sourcing';
 import { EntitySchema } from 'typeorm';
-import { type AdminActions, type VoucherAudit, VoucherQueries, type VoucherUses } from '../../application/ports/repositories.js';
+import {
+  type VoucherAudit,
+  type VoucherAuditEntry,
+  VoucherQueries,
+  type VoucherUses,
+} from '../../application/ports/repositories.js';
 import { exists, type Voucher, type VoucherState } from '../../domain/voucher.js';
 import { isGrantedSql, usedBySql } from './operations.js';
 
@@ -65,7 +70,7 @@ export class PostgresVoucherAudit implements VoucherAudit {
   constructor(private readonly database: Database) {}
 
   /** A voucher that a team's code has granted has the actor `voucher`, which is the service and not an admin. */
-  async of(vouchers: readonly Voucher[]): Promise<ReadonlyMap<string, AdminActions>> {
+  async of(vouchers: readonly Voucher[]): Promise<ReadonlyMap<string, VoucherAuditEntry>> {
     const streams = vouchers.filter(({ isGranted }) => isGranted).map(({ orderId }) => `voucher-${orderId}`);
     if (streams.length === 0) return new Map();
     const events = await this.database.query<{ code: string; type: string; actor: string; time: Date }>({
@@ -73,7 +78,7 @@ export class PostgresVoucherAudit implements VoucherAudit {
              where stream = any($1) and type in ('voucher.issued', 'voucher.revoked') and metadata ->> 'actor' <> 'voucher'`,
       values: [streams],
     });
-    const actions = new Map<string, AdminActions>();
+    const actions = new Map<string, VoucherAuditEntry>();
     for (const { code, type, actor, time } of events) {
       const action = type === 'voucher.issued' ? { grantedBy: actor } : { revokedBy: actor, revokedAt: time.toISOString() };
       actions.set(code, { ...actions.get(code), ...action });

@@ -37,11 +37,11 @@ export abstract class VoucherQueries {
   abstract list(userId: string, query: VoucherListQuery): Promise<Page<Voucher>>;
 }
 
-export type AdminActions = Pick<VoucherResponse, 'grantedBy' | 'revokedBy' | 'revokedAt'>;
+export type VoucherAuditEntry = Pick<VoucherResponse, 'grantedBy' | 'revokedBy' | 'revokedAt'>;
 
 export abstract class VoucherAudit {
   /** Which admins gave and revoked each granted voucher, by code. Customers must not see this. */
-  abstract of(vouchers: readonly Voucher[]): Promise<ReadonlyMap<string, AdminActions>>;
+  abstract of(vouchers: readonly Voucher[]): Promise<ReadonlyMap<string, VoucherAuditEntry>>;
 }
 
 export abstract class VoucherUses {
