@@ -61,7 +61,7 @@ describe('npm start -- --rabbitmq', function () {
   });
 
   it("listens only on loopback, and has none of the tests' timeouts", function () {
-    if (process.platform !== 'linux') this.skip();
+    if (process.platform !== 'linux') this.skip(); // the sockets are read from /proc
     const processes = listDescendants(shop.program);
     const addresses = listListeningAddresses(processes.map(({ pid }) => pid));
     // Six programs, PostgreSQL, epmd, and RabbitMQ's ports for AMQP, for its pages and for other nodes.
