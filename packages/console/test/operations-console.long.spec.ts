@@ -196,9 +196,9 @@ describe('The operations API', () => {
     expect(all.data).to.not.containSubset([{ service: 'payment' }]);
     const { data } = (await system.call('GET', '/queues?service=voucher')).body;
     expect(data).to.deep.equal([
-      { service: 'voucher', queue: 'voucher', role: 'events', ready: 0, consumers: 1 },
-      { service: 'voucher', queue: 'voucher.retry', role: 'retry', ready: 0, consumers: 0 },
-      { service: 'voucher', queue: 'voucher.dlq', role: 'dead letters', ready: 1, consumers: 0 },
+      { service: 'voucher', queue: 'voucher', role: 'events', ready: 0, consumers: 1, inMemory: true },
+      { service: 'voucher', queue: 'voucher.retry', role: 'retry', ready: 0, consumers: 0, inMemory: true },
+      { service: 'voucher', queue: 'voucher.dlq', role: 'dead letters', ready: 1, consumers: 0, inDatabase: true },
     ]);
     const relays = (await system.call('GET', '/relay')).body;
     const idle = { leading: false, pending: 0, lagSeconds: 0 };
