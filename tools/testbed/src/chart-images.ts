@@ -10,7 +10,7 @@ import { repository } from './releases/records.js';
 import { temporaryDirectory } from './servers.js';
 
 /** The release from which the cluster test upgrades. */
-export const previousRelease = { version: '0.9.0', commit: '34b4a8ee5f9fe423eb6182c41136cf7478ea43af' };
+export const previousRelease = { version: '0.10.0', commit: 'd834015535c6b96f25a7c7815f76f6e3045b3f96' };
 
 export const currentVersion = (): string => (readJson(repository, 'lerna.json') as { readonly version: string }).version;
 
