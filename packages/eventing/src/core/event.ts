@@ -129,14 +129,25 @@ export const randomBytes = (count: number): Buffer => {
   return random.subarray(used, (used += count));
 };
 
+/** An id has 12 bits for a counter, which orders the ids of one millisecond. */
+const maxCounter = 0xfff;
+/** The last id, and what the clock said then. `time` is ahead of `clock` only after the counter has overflowed. */
+const last = { clock: 0, time: 0, counter: 0 };
+
 /**
- * Returns a new UUID of version 7. These UUIDs increase with time, which keeps indexes compact.
- * https://www.rfc-editor.org/rfc/rfc9562#name-uuid-version-7
+ * Returns a new UUID of version 7, which begins with the time and ends with 62 random bits. The ids of one process increase, also
+ * within a millisecond, unless the system clock is set back. https://www.rfc-editor.org/rfc/rfc9562#section-6.2
  */
 export const newId = (): string => {
+  const now = Date.now();
+  if (now > last.time || now < last.clock) Object.assign(last, { time: now, counter: 0 });
+  else if (last.counter === maxCounter) Object.assign(last, { time: last.time + 1, counter: 0 });
+  else last.counter += 1;
+  last.clock = now;
+
   const bytes = randomBytes(16);
-  bytes.writeUIntBE(Date.now(), 0, 6);
-  bytes[6] = 0x70 | ((bytes[6] ?? 0) & 0x0f);
+  bytes.writeUIntBE(last.time, 0, 6);
+  bytes.writeUInt16BE(0x7000 | last.counter, 6);
   bytes[8] = 0x80 | ((bytes[8] ?? 0) & 0x3f);
   const hex = bytes.toString('hex');
   return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-${hex.slice(12, 16)}-${hex.slice(16, 20)}-${hex.slice(20)}`;
