@@ -23,8 +23,8 @@ const limits = {
       'KiB',
       'Left out',
     ],
-    ['Error in the headers of a dead letter', 'eventing/transports/rabbitmq/messages maxBytes.error', 'KiB', 'Cut'],
-    ['Stack in the headers of a dead letter', 'eventing/transports/rabbitmq/messages maxBytes.stack', 'KiB', 'Cut'],
+    ['Error in the headers of a dead letter', 'eventing/transports/rabbitmq/messages maxBytes.error', 'KiB', 'Shortened'],
+    ['Stack in the headers of a dead letter', 'eventing/transports/rabbitmq/messages maxBytes.stack', 'KiB', 'Shortened'],
     ['Result of a tracked job, as JSON', 'eventing/features/jobs/tracker maxResultBytes', 'KiB', 'Stored as null, and reported'],
   ],
   requests: [

@@ -1,3 +1,4 @@
+import { errorTextOf } from '@ordermill/eventing/internal';
 import { expect } from 'chai';
 import { z } from 'zod';
 import { toErrorLine } from '../src/error-line.js';
@@ -17,11 +18,35 @@ describe('the line of an error in a list', () => {
     );
   });
 
-  it('has the message of a ZodError', () => {
-    const { error } = z.object({ email: z.string() }).safeParse({});
-    expect(toErrorLine(`ZodError: ${error?.message}`)).to.match(
-      /^ZodError: .* "Invalid input: expected string, received undefined"$/,
+  it('has the field and the message of each issue of a ZodError', () => {
+    const { error } = z.object({ email: z.string(), items: z.array(z.int().min(1)) }).safeParse({ items: [0] });
+    expect(toErrorLine(`ZodError: ${error?.message}`, 200)).to.equal(
+      'ZodError: email: Invalid input: expected string, received undefined; items.0: Too small: expected number to be >=1',
     );
+  });
+
+  it('has the first field of a ZodError that was stored without its middle', () => {
+    const { error } = z.object({ items: z.array(z.string()) }).safeParse({ items: Array.from({ length: 100 }, () => 1) });
+    expect(toErrorLine(errorTextOf(`ZodError: ${error?.message}`))).to.match(/^ZodError: items\.0: Invalid input.*items\.99: /);
+  });
+
+  it('has only the message of an issue without a field', () => {
+    const { error } = z.string().safeParse(1);
+    expect(toErrorLine(`ZodError: ${error?.message}`)).to.equal('ZodError: Invalid input: expected string, received number');
+  });
+
+  it('keeps a JSON list that is not from Zod', () => {
+    expect(toErrorLine(`Error: ${JSON.stringify([{ status: 502 }], null, 2)}`)).to.equal('Error: [ "status": 502');
+  });
+
+  it('has the reason at the end of a long message or cause', () => {
+    const reason = 'duplicate key value violates unique constraint "invoices_pkey"';
+    const knexError = `error: insert into "invoices" (${'"line", '.repeat(50)}) - ${reason}`;
+    expect(toErrorLine(knexError))
+      .to.match(/^error: insert into "invoices"/)
+      .and.include(reason)
+      .and.have.length(120);
+    expect(toErrorLine(`Error: not stored\n(caused by ${knexError})`)).to.include('unique constraint "invoices_pkey"');
   });
 
   it('has the last line of an error of Prisma', () => {
@@ -43,6 +68,6 @@ describe('the line of an error in a list', () => {
   });
 
   it('cuts no emoji in half', () => {
-    expect(toErrorLine('📦'.repeat(20), 4)).to.equal('📦📦📦…');
+    expect(toErrorLine('📦'.repeat(20), 4)).to.equal('📦…📦📦');
   });
 });

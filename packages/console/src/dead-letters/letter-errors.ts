@@ -1,12 +1,10 @@
 // A redrive deletes the dead letter, so the console keeps its error for the journey. Redrives and journeys also work without the table, which an
 // earlier schema lacks, and which a role may not have been granted after an update.
-import { extensionsOf, withRootCause } from '@ordermill/eventing/internal';
+import { errorTextOf, extensionsOf, withRootCause } from '@ordermill/eventing/internal';
 import type { AuditRow } from '../database/audit-log.js';
 import { withoutAccess } from '../database/errors.js';
 import type { ServiceDatabase } from '../database/service-database.js';
 import type { DeadLetter } from './dead-letters.js';
-
-const maxErrorLength = 2_000;
 
 /** Stores the errors of letters that are about to be redriven. `entryIds` are the ids of their entries in the audit log, in the same order. */
 export const keepErrors = async (
@@ -17,7 +15,7 @@ export const keepErrors = async (
   const rows = letters.flatMap((letter, index) => {
     const { service, eventId, subject, body } = letter;
     if (eventId === null) return []; // a journey finds errors by event id
-    const texts = { subject: subject && storable(subject), error: storable(withRootCause(letter).slice(0, maxErrorLength)) };
+    const texts = { subject: subject && storable(subject), error: errorTextOf(withRootCause(letter)) };
     return [{ id: entryIds[index], consumer: service, extensions: extensionsIn(body), ...texts }];
   });
   if (rows.length === 0) return;

@@ -2,6 +2,7 @@
 // No function in this file throws.
 import { inspect, types } from 'node:util';
 import { isError, isObject } from './realms.js';
+import { gap, shorten, shortenStack } from './shorten.js';
 
 /** A thrown value as text. */
 export interface Description {
@@ -13,7 +14,7 @@ export interface Description {
 
 const causedBy = '\ncaused by ';
 /** With these limits, all parts fit into the 8 KiB that a dead letter on RabbitMQ has for its stack. */
-const limits = { visitedCauses: 100, keptCauses: 6, ownStackLength: 2_500, causeLength: 900, causeLineLength: 400 };
+const limits = { visitedCauses: 100, keptCauses: 6, ownStackBytes: 2_500, causeBytes: 900, causeLineLength: 400 };
 
 export const describeError = (value: unknown): Description => {
   const error = headlineOf(value);
@@ -22,7 +23,7 @@ export const describeError = (value: unknown): Description => {
   if (causes.length === 0) return { error, stack };
   // Leave out the middle of a long list, because the last cause is the one that says why.
   causes.splice(limits.keptCauses - 1, Math.max(0, causes.length - limits.keptCauses));
-  return { error, stack: [(stack || error).slice(0, limits.ownStackLength), ...causes].join(causedBy) };
+  return { error, stack: [shortenStack(stack || error, limits.ownStackBytes), ...causes].join(causedBy) };
 };
 
 /** The line of the innermost cause, such as `Error: connect ECONNREFUSED`. Undefined if there is none, or if `error` repeats its message. */
@@ -31,7 +32,8 @@ export const rootCauseOf = ({ error, stack }: Description): string | undefined =
   if (start < 0) return undefined;
   const [line = ''] = stack.slice(start + causedBy.length).split('\n', 1);
   const message = line.replace(/^[^:]*: /, '');
-  return toOneLine(error).includes(message) ? undefined : line.slice(0, limits.causeLineLength);
+  const isRepeated = message.split(gap).every((part) => toOneLine(error).includes(part));
+  return isRepeated ? undefined : shorten(line, limits.causeLineLength);
 };
 
 /** Like `String(value)`. */
@@ -109,9 +111,9 @@ const describeCause = (cause: unknown): string => {
   const message = toOneLine(typeof cause === 'string' ? cause : readText(cause, 'message'));
   const code = readText(cause, 'code');
   const label = [readText(cause, 'name'), message.includes(code) ? '' : `[${code}]`].filter(Boolean).join(' ');
-  const line = toOneLine([label, message].filter(Boolean).join(': ')).slice(0, limits.causeLineLength);
+  const line = shorten(toOneLine([label, message].filter(Boolean).join(': ')), limits.causeLineLength);
   const frames = readText(cause, 'stack').match(/^ +at .*/gm) ?? [];
-  return line && [line, ...frames].join('\n').slice(0, limits.causeLength);
+  return line && shortenStack([line, ...frames].join('\n'), limits.causeBytes);
 };
 
 const toOneLine = (text: string): string => text.replaceAll(/\s+/g, ' ').trim();

@@ -2,6 +2,7 @@ import { pauseBefore } from '../core/background.js';
 import { groupBy } from '../core/collections.js';
 import type { CloudEvent } from '../core/event.js';
 import { RefusedEvent } from '../core/ports.js';
+import { shorten } from '../core/shorten.js';
 import { arrayIn, storable } from '../postgres/sql.js';
 import type { LogEntry } from './log.js';
 import { pageAt } from './log-scan.js';
@@ -204,4 +205,4 @@ export class Refusals {
 }
 
 /** The message of an error, shortened and made storable. */
-const textOf = ({ message }: Error): string => storable(message.slice(0, 2_000));
+const textOf = ({ message }: Error): string => storable(shorten(message, 2_000));

@@ -1,4 +1,5 @@
 import type { Message, Postponed } from '../core/ports.js';
+import { shorten } from '../core/shorten.js';
 import { type Description, rootCauseOf } from '../core/thrown.js';
 import { storable } from '../postgres/sql.js';
 
@@ -11,14 +12,14 @@ export const envelopeOf = ({ envelope, earlier }: Partial<Message>): string => J
 const maxErrorLength = 2_000;
 
 /** An error message as the column `error` keeps it. */
-export const errorTextOf = (error: string): string => storable(error.slice(0, maxErrorLength));
+export const errorTextOf = (error: string): string => storable(shorten(error, maxErrorLength));
 
 /** Work that waits for a retry has no column for a stack, so its error gets the innermost cause as a last line, for the operators' lists. */
 export const withRootCause = (failure: Description): string => {
   const cause = rootCauseOf(failure);
   if (cause === undefined) return failure.error;
   const line = `\n(caused by ${cause})`;
-  return failure.error.slice(0, maxErrorLength - line.length) + line;
+  return shorten(failure.error, maxErrorLength - line.length) + line;
 };
 
 /** Undoes `withRootCause`. */

@@ -1,5 +1,6 @@
 import type { Queryable } from '../core/database-client.js';
 import type { Problem } from '../core/ports.js';
+import { shorten } from '../core/shorten.js';
 import { isAlive } from '../postgres/instances.js';
 import type { Monitor } from './monitor.js';
 import type { RuntimeContext } from './parts.js';
@@ -70,7 +71,7 @@ export class ProblemReporter {
     const storable = problems.slice(0, maxProblems).map(({ code, message }) => ({
       code,
       // A message can quote an event or an error, and jsonb rejects NUL and half of a surrogate pair.
-      message: message.slice(0, maxMessageLength).replaceAll(/[\p{Cc}\p{Cs}]/gu, ' '),
+      message: shorten(message, maxMessageLength).replaceAll(/[\p{Cc}\p{Cs}]/gu, ' '),
     }));
     await log.database.query({
       text: `update eventing.instances set schedules = schedules || jsonb_build_object('${key}', $2::text::jsonb) where id = $1::text`,

@@ -5,6 +5,7 @@ import { describeError, rootCauseOf, toMessage, toReadable, toText } from '../..
 import { permanentReason, PermanentError } from '../../src/engine/failures.js';
 import { RetryAfter, retryAfterIn } from '../../src/engine/retry-after.js';
 import { errorTextOf, withoutRootCause, withRootCause } from '../../src/queue/stored-messages.js';
+import { deadLetterHeaders, historyOf } from '../../src/transports/rabbitmq/messages.js';
 import { thrownValues } from '../support/thrown-values.js';
 
 const refused = (address: string) => Object.assign(new Error(`connect ECONNREFUSED ${address}`), { code: 'ECONNREFUSED' });
@@ -82,5 +83,45 @@ describe('the description of an error', () => {
 
     expect(description.stack.length).to.be.below(8_192);
     expect(errorTextOf(withRootCause(description))).to.match(/\(caused by Error: the disk is full\)$/);
+  });
+
+  it('does not repeat a long cause that the error quotes', () => {
+    const cause = new Error(`insert ${'x'.repeat(1_000)} - duplicate key`);
+    expect(rootCauseOf(describeError(new Error(`not stored: ${cause.message}`, { cause })))).to.equal(undefined);
+  });
+
+  it('keeps both ends of each long message, and its first frame, in every store', () => {
+    const filler = fc
+      .tuple(fc.constantFrom('x', 'ü', '語', '📦', 'line\n', '\n    at quoted (frame.js:1:1)'), fc.nat(6_000))
+      .map(([unit, count]) => unit.repeat(count));
+    const frames = (name: string, count: number) => `\n    at ${name} (/srv/app/dist/handlers/invoices.js:1:1)`.repeat(count);
+    const link = fc.record({ text: filler, frameCount: fc.integer({ min: 1, max: 200 }) });
+    const property = fc.property(fc.array(link, { minLength: 1, maxLength: 7 }), (chain) => {
+      const thrown = chain.reduceRight<Error | undefined>((cause, { text, frameCount }, depth) => {
+        const message = `start${depth} ${text}\nend${depth}`;
+        const stack = `Error: ${message}${frames(`frame${depth}`, frameCount)}`;
+        return Object.assign(new Error(message, { cause }), { stack });
+      }, undefined);
+      const failure = { ...describeError(thrown), reason: 'exhausted', tries: 1 } as const;
+      const now = new Date();
+      const history = historyOf({ fields: { exchange: 'events', routingKey: 'a.b' }, properties: {} } as never, now);
+      const headers = deadLetterHeaders(history, failure, 'queue', now);
+
+      const inHeader = { error: String(headers['x-ordermill-error']), stack: String(headers['x-ordermill-stack']) };
+      expect(Buffer.byteLength(inHeader.error)).to.be.at.most(2_048);
+      expect(Buffer.byteLength(inHeader.stack)).to.be.at.most(8_192);
+      for (const stack of [failure.stack, inHeader.stack])
+        for (const depth of chain.keys()) expect(stack).to.include(`start${depth}`).and.include(`end${depth}`);
+      // The frames that a cause's message quotes cannot be told from its own.
+      for (const [depth, { text }] of chain.entries())
+        if (depth === 0 || !text.includes('quoted')) expect(inHeader.stack).to.include(`at frame${depth} `);
+
+      const inColumn = errorTextOf(withRootCause(failure));
+      expect(inColumn.length).to.be.at.most(2_000);
+      for (const error of [inHeader.error, withoutRootCause(inColumn)]) expect(error).to.match(/^Error: start0 .*end0$/s);
+      expect(inColumn).to.include(`end${chain.length - 1}`);
+      for (const text of [inHeader.error, inHeader.stack, inColumn]) expect(text).not.to.match(/[\p{Surrogate}\uFFFD]/u);
+    });
+    fc.assert(property, { seed: 1, numRuns: 100 });
   });
 });

@@ -1,6 +1,7 @@
 import type { ConsumeMessage, Options } from 'amqplib';
 import { type CloudEvent, newId } from '../../core/event.js';
 import type { EarlierFailures, Envelope, Failed, Failure, Message, MessageProperties } from '../../core/ports.js';
+import { shortenStack, shortenToBytes, truncate } from '../../core/shorten.js';
 import { attemptsAfter } from '../../engine/attempt-counts.js';
 import { isSeconds, isShortText, shortString, sizeOfHeader, textProperties } from './fields.js';
 import type { Publication } from './publisher.js';
@@ -102,16 +103,6 @@ const highestAttempts = highestCount ** 2;
 // Far below a frame's 128 KiB and the 64 KiB that amqplib can encode.
 const maxBytes = { error: 2_048, stack: 8_192, name: shortString, sender: 32_768 };
 
-const truncate = (text: string, bytes: number): string => {
-  const buffer = Buffer.from(text);
-  return buffer.length <= bytes
-    ? text
-    : buffer
-        .subarray(0, bytes)
-        .toString()
-        .replace(/\uFFFD$/, '');
-};
-
 const textOf = (value: unknown, otherwise: string): string =>
   truncate(typeof value === 'string' ? value : otherwise, maxBytes.name);
 
@@ -205,7 +196,7 @@ export const retryHeaders = (
 ): Headers => ({
   'x-ordermill-rounds': uncounted ? failedDeliveries : failedDeliveries + 1,
   'x-ordermill-earlier-tries': earlierAttempts,
-  'x-ordermill-error': truncate(error, maxBytes.error),
+  'x-ordermill-error': shortenToBytes(error, maxBytes.error),
   'x-ordermill-first-failed-at': firstFailedAt.toISOString(),
   ...(earlierFailedAt === undefined ? {} : { 'x-ordermill-earlier-failed-at': earlierFailedAt.toISOString() }),
   'x-ordermill-exchange': exchange,
@@ -229,7 +220,7 @@ export const deadLetterHeaders = (history: History, failure: Failure, origin: st
     'x-ordermill-subject': truncate(failure.event.subject, maxBytes.error),
   }),
   'x-ordermill-reason': failure.reason,
-  'x-ordermill-stack': truncate(failure.stack, maxBytes.stack),
+  'x-ordermill-stack': shortenStack(failure.stack, maxBytes.stack),
   'x-ordermill-tries': history.earlierAttempts + failure.tries,
   'x-ordermill-origin': origin,
   'x-ordermill-failed-at': now.toISOString(),
