@@ -3,8 +3,7 @@ import { defaults, policyOf } from './consumers/options.js';
 import type { ConsumerDefinition } from './consumers/sources.js';
 import { TimerRunner } from './consumers/timer-runner.js';
 import { adviseCommand } from './core/advice.js';
-import { unlessAborted } from './core/background.js';
-import { type DatabaseClient, type Queryable, withDeadlines } from './core/database-client.js';
+import { type DatabaseClient, type Queryable, untilAborted, withDeadlines } from './core/database-client.js';
 import { type EventBus, RefusedEvent } from './core/ports.js';
 import type { DeclaredSchedule } from './features/cron/schedules.js';
 import type { DeclaredConsumer } from './declared-consumer.js';
@@ -180,7 +179,7 @@ export const prepareSchema = async <Tx>(
   { options, reports }: Pick<Setup<Tx>, 'options' | 'reports'>,
   signal: AbortSignal,
 ): Promise<void> => {
-  const database = withDeadlines({ query: (statement) => unlessAborted(signal, () => options.database.query(statement)) });
+  const database = withDeadlines(untilAborted(options.database, signal));
   const onWait = (): void => reports.onError(new Error('Waiting for another process, which is migrating the schema eventing'));
   const run: Execute = (statement) => database.query(statement);
   const version = await readSchemaVersion(run);

@@ -1,5 +1,5 @@
 export { type DatabaseClient, type Loan, type Statement, TransactionRequiredError } from './core/database-client.js';
-export type { ConnectionEvents, OwnConnection, Queryable } from './core/database-client.js';
+export type { ConnectionEvents, OwnConnection, Queryable, TransactionOptions } from './core/database-client.js';
 export type { ErrorContext } from './core/errors.js';
 export type { CloudEvent, Extensions } from './core/event.js';
 export type { ExtensionValue, ExtensionValues, NewExtensions, WithExtensions } from './core/extensions.js';

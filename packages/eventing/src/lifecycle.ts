@@ -5,7 +5,7 @@ import { assemble, type BusOptions, listenOf, prepareSchema, type Setup } from '
 import { defaults, policyOf } from './consumers/options.js';
 import { unlessAborted, withDeadline } from './core/background.js';
 import { shortNameOf } from './core/consumer-names.js';
-import { closable, type Queryable, withDeadlines } from './core/database-client.js';
+import { DatabaseUnavailable, type Queryable, untilAborted, withDeadlines } from './core/database-client.js';
 import type { CloudEvent } from './core/event.js';
 import type { EventBus, Problem } from './core/ports.js';
 import { InvalidValue } from './core/validation.js';
@@ -25,7 +25,8 @@ import { LocalBus } from './transports/in-process/local-bus.js';
 interface Running {
   readonly bus: EventBus;
   readonly runtime: ServiceRuntime;
-  readonly statements: { close(): void };
+  /** Aborting it ends the library's own statements. */
+  readonly statements: AbortController;
 }
 
 const attachTimeoutMs = 10_000;
@@ -58,7 +59,7 @@ export class Lifecycle<Tx> {
   private local: LocalBus | undefined;
   private runtime: ServiceRuntime | undefined;
   private stopped: Promise<void> | undefined;
-  /** Runs the library's own statements. `stop` closes it. */
+  /** Runs the library's own statements. They reject once the service has stopped. */
   private statements: Queryable;
 
   constructor(
@@ -71,8 +72,7 @@ export class Lifecycle<Tx> {
   }
 
   prepare(): Promise<void> {
-    // Each call gets a signal of its own, because Node.js 20 warns of more than ten listeners on one.
-    const preparing = prepareSchema(this.setup, AbortSignal.any([this.stopping.signal]));
+    const preparing = prepareSchema(this.setup, this.stopping.signal);
     this.prepared = Promise.allSettled([preparing]);
     return preparing;
   }
@@ -89,7 +89,9 @@ export class Lifecycle<Tx> {
       this.running = undefined;
       throw error;
     }
-    return this.stops === stops ? this.status() : interruptedStatus();
+    if (this.stops !== stops) return interruptedStatus();
+    const status = await this.status(untilAborted(this.setup.options.database, this.stopping.signal));
+    return this.stops === stops ? status : interruptedStatus();
   }
 
   async stop(timeoutMs: number): Promise<void> {
@@ -111,10 +113,10 @@ export class Lifecycle<Tx> {
     await this.stopped;
   }
 
-  async status(): Promise<EventingStatus> {
+  async status(database: Queryable = this.setup.options.database): Promise<EventingStatus> {
     const { options, namespace } = this.setup;
     const runtime = this.started?.runtime;
-    const log = this.logOn(withDeadlines(options.database));
+    const log = this.logOn(withDeadlines(database));
     const missing = (): Promise<readonly Problem[]> =>
       withDeadline(new MissingConsumers(log, namespace).problems(), missingConsumersTimeoutMs, () => []).catch(() => []);
     const [{ relay, paused = [], problems }, own] = await Promise.all([
@@ -160,7 +162,7 @@ export class Lifecycle<Tx> {
       // The first consumer is the default one, which cannot be ordered.
       for (const { name, handlers } of consumers.slice(1))
         if (!handlers.options.ordered && handlers.patterns.length > 0)
-          await unlessAborted(signal, () => checkNoneHeld(withDeadlines(options.database), name, Boolean(options.broker)));
+          await checkNoneHeld(withDeadlines(untilAborted(options.database, signal)), name, Boolean(options.broker));
       signal.throwIfAborted();
       running = this.open(listen, signal);
       const { runtime } = running;
@@ -182,11 +184,11 @@ export class Lifecycle<Tx> {
   }
 
   private open(listen: Setup<Tx>['listen'], stopping: AbortSignal): Running {
-    const statements = closable(this.setup.options.database);
-    this.statements = statements;
+    const statements = new AbortController();
+    this.statements = untilAborted(this.setup.options.database, statements.signal);
     const { bus, runtime } = assemble({
       ...this.setup,
-      log: this.logOn(statements),
+      log: this.logOn(this.statements),
       listen,
       busOptions: this.busOptions(),
       joinProcess: () => this.local ?? this.joinProcess(),
@@ -253,7 +255,7 @@ const shutDown = async (running: Running, timeoutMs: number, onError: (error: un
       );
   });
   await withDeadline(finished, graceMs.afterAbort, () => undefined);
-  statements.close();
+  statements.abort(new DatabaseUnavailable('the service has stopped'));
   await withDeadline(finished, graceMs.afterStatements, () => bus.destroy?.());
   await withDeadline(finished, graceMs.afterBroker, () =>
     onError(new Error('stop() could not close the connections to the broker')),

@@ -98,8 +98,8 @@ const onPool = <Tx extends Database<Tx>>(db: Database<Tx>, pool: Pool): Connecti
     }
   };
   return {
-    query: (statement) => withSession((single, session) => session.run(statement.timeoutMs, () => run(single, statement))),
-    transaction: (work) =>
+    query: (statement) => withSession((single, session) => session.run(statement, () => run(single, statement))),
+    transaction: (work, options) =>
       withSession((single, session) => {
         const inTransaction = async (tx: Tx) => {
           transactions.set(tx, { session });
@@ -111,7 +111,7 @@ const onPool = <Tx extends Database<Tx>>(db: Database<Tx>, pool: Pool): Connecti
             transactions.delete(tx);
           }
         };
-        return session.transact((begun) => single.transaction(begun), inTransaction).finally(() => session.leave());
+        return session.transact((begun) => single.transaction(begun), inTransaction, options?.signal);
       }),
   };
 };

@@ -24,8 +24,8 @@ const transactions = new WeakMap<object, Transaction>();
 
 /** Adapts a Knex instance. As `tx`, pass the transaction that the callback of `knex.transaction()` receives. */
 export const fromKnex = (knex: Knex): DatabaseClient<Knex.Transaction> => ({
-  query: (statement) => withSession(knex, (session) => session.run(statement.timeoutMs, () => run(knex, statement, session))),
-  transaction: (work) => withSession(knex, (session) => transact(knex, session, work)),
+  query: (statement) => withSession(knex, (session) => session.run(statement, () => run(knex, statement, session))),
+  transaction: (work, options) => withSession(knex, (session) => transact(knex, session, work, options?.signal)),
   queryIn: async (tx: Partial<Knex.Transaction> | undefined, statement) => {
     const expected = 'the transaction that the callback of knex.transaction() receives';
     const session = tx && transactions.get(tx)?.session;
@@ -63,6 +63,7 @@ const transact = async <Result>(
   knex: Knex,
   session: PgSession,
   work: (tx: Knex.Transaction) => Promise<Result>,
+  signal: AbortSignal | undefined,
 ): Promise<Result> => {
   const transaction: Transaction = { session };
   let begunTx: Knex.Transaction | undefined;
@@ -80,12 +81,11 @@ const transact = async <Result>(
     return await session.transact(
       (begun) => knex.transaction((tx) => (tx.isCompleted() ? Promise.reject(ended()) : begun(tx)), options),
       inTransaction,
+      signal,
     );
   } finally {
     // Not earlier, because `abandon` must still find the connection while its COMMIT waits for an answer.
     if (begunTx) transactions.delete(begunTx);
-    // A test may pass its own transaction as `knex`, which stays open.
-    if (!knex.isTransaction) session.leave();
   }
 };
 

@@ -3,6 +3,8 @@ import { isReadOnly, longestStatementMs, noteConnectionState, type Statement } f
 import { endedByHandler, ignore, rolledBack, spoilsConnection, lastStatement, throwUncommitted } from './failures.js';
 
 const rollbackMs = 2_000;
+/** How long a statement may still take once its service has stopped. A quick statement thus keeps its connection. */
+const afterStopMs = 1_000;
 
 const sessions = new WeakMap<object, PgSession>();
 
@@ -26,6 +28,7 @@ export class PgSession {
   private isWaiting = false;
   private deadline: NodeJS.Timeout | undefined;
   private deadlineMs = 0;
+  private signal: AbortSignal | undefined;
 
   private constructor(readonly client: Client) {
     // Without a listener, a lost connection would end the process.
@@ -67,8 +70,12 @@ export class PgSession {
     return (this.client as { readonly readyForQuery?: boolean }).readyForQuery === true;
   }
 
-  /** Closes the connection unless `answered` is called in time, so that the pool can open another. */
-  expectAnswer(ms: number | undefined): void {
+  /** Closes the connection unless `answered` is called in time, so that the pool can open another, or end. `signal` shortens that time. */
+  expectAnswer(ms: number | undefined, signal?: AbortSignal): void {
+    if (signal?.aborted) return this.shortenDeadline();
+    this.signal?.removeEventListener('abort', this.shortenDeadline);
+    this.signal = signal;
+    signal?.addEventListener('abort', this.shortenDeadline);
     if (ms === undefined) return;
     this.isWaiting = true;
     // Restarting a timer is cheaper than creating one for each transaction.
@@ -80,13 +87,16 @@ export class PgSession {
 
   answered(): void {
     this.isWaiting = false;
+    this.signal?.removeEventListener('abort', this.shortenDeadline);
   }
 
+  private readonly shortenDeadline = (): void => this.expectAnswer(afterStopMs);
+
   /** Runs a statement of eventing outside a transaction. */
-  async run<Result>(ms: number | undefined, statement: () => PromiseLike<Result>): Promise<Result> {
-    this.expectAnswer(ms);
+  async run<Result>({ timeoutMs, signal }: Statement, send: () => PromiseLike<Result>): Promise<Result> {
+    this.expectAnswer(timeoutMs, signal);
     try {
-      return await statement();
+      return await send();
     } catch (error) {
       return this.throwFailure(error);
     } finally {
@@ -140,10 +150,11 @@ export class PgSession {
   async transact<Tx, Result>(
     transaction: (work: (tx: Tx) => Promise<Result>) => PromiseLike<Result>,
     work: (tx: Tx) => Promise<Result>,
+    signal: AbortSignal | undefined,
   ): Promise<Result> {
     let failure: { readonly error: unknown } | undefined;
     try {
-      this.expectAnswer(longestStatementMs);
+      this.expectAnswer(longestStatementMs, signal);
       const result = await transaction((tx) => {
         this.answered();
         return work(tx).catch((error: unknown) => {
@@ -173,17 +184,15 @@ export class PgSession {
     if (hasBeginFailed) this.close();
   }
 
-  /** Call this after a transaction of eventing. If that is still open, it closes the connection, because the pool's next user would commit it. */
-  leave(): void {
-    if (this.isUsable && (this.status === 'T' || this.status === 'E')) this.close();
-  }
-
-  /** Closes the connection if it cannot roll back. Never rejects. */
+  /** Closes the connection if it cannot roll back, because the pool's next user would commit the open transaction. Never rejects. */
   async rollBack(): Promise<void> {
     if (!this.isUsable) return;
     this.expectAnswer(longestStatementMs);
+    this.hasRollback = false;
     await this.client.query('rollback').catch(() => this.close());
     this.answered();
+    // A test tool may turn ROLLBACK into a rollback to a savepoint. The transaction that stays open is then the test's own.
+    if (this.status === 'E' || (this.status === 'T' && !this.hasRollback)) this.close();
   }
 
   /**

@@ -1,6 +1,12 @@
 import type { Client, Pool, PoolClient } from 'pg';
 import { type CommitPlan, offerCombinedCommits } from '../core/combined-commits.js';
-import { type DatabaseClient, longestStatementMs, type Statement, TransactionRequiredError } from '../core/database-client.js';
+import {
+  type DatabaseClient,
+  longestStatementMs,
+  type Statement,
+  type TransactionOptions,
+  TransactionRequiredError,
+} from '../core/database-client.js';
 import { ignore, throwUnconnected } from './failures.js';
 import { canCombine, canKeepConnection, commit } from './pg-commit.js';
 import { connectionOf } from './pg-connection.js';
@@ -17,7 +23,7 @@ export const fromPg = (pool: Pool): DatabaseClient<PoolClient> => {
       const client = await pool.connect();
       const session = PgSession.take(client);
       try {
-        return await session.run(statement.timeoutMs, () => sendAlone(client, statement));
+        return await session.run(statement, () => sendAlone(client, statement));
       } finally {
         client.release(!session.isUsable);
       }
@@ -25,7 +31,7 @@ export const fromPg = (pool: Pool): DatabaseClient<PoolClient> => {
     transaction(this: Partial<DatabaseClient<PoolClient>> | undefined, work, options) {
       // Only this adapter's `queryIn` sends a deferred BEGIN, and a service may have replaced that method.
       const defersBegin = options?.startsWithQueryIn === true && this?.queryIn === queryIn;
-      return transact(pool, work, { defersBegin, plan: {} });
+      return transact(pool, work, { defersBegin, plan: {}, signal: options?.signal });
     },
     queryIn,
     lend: (tx) => {
@@ -54,19 +60,18 @@ export const fromPg = (pool: Pool): DatabaseClient<PoolClient> => {
 const transact = async <Result>(
   pool: Pool,
   work: (tx: PoolClient) => Promise<Result>,
-  { defersBegin, plan }: { readonly defersBegin: boolean; readonly plan: CommitPlan<PoolClient> },
+  { defersBegin, plan, signal }: TransactionOptions & { readonly defersBegin: boolean; readonly plan: CommitPlan<PoolClient> },
 ): Promise<Result> => {
   const client = plan.opened?.tx ?? (await pool.connect().catch(throwUnconnected));
   const session = PgSession.take(client, plan.opened !== undefined);
   const release = (): void => {
-    session.leave();
     client.release(!session.isUsable);
     if (!session.isUsable) plan.next?.onLost();
   };
   // The result of the next transaction's first statement. It is set, even if empty, only if that transaction is now open.
   let rowsOfOpenedNext: never[] | undefined;
   try {
-    if (!defersBegin) await begin(session);
+    if (!defersBegin) await begin(session, signal);
     else if (!plan.opened) session.isBeginDue = true;
     const result = await work(client);
     if (session.lost) throw session.lost;
@@ -97,8 +102,8 @@ const queryIn = (tx: PoolClient, statement: Statement): Promise<never[]> => {
   return checkAndSend(tx, statement).catch(session?.throwFailure);
 };
 
-const begin = async (session: PgSession): Promise<void> => {
-  session.expectAnswer(longestStatementMs);
+const begin = async (session: PgSession, signal?: AbortSignal): Promise<void> => {
+  session.expectAnswer(longestStatementMs, signal);
   await session.client.query('begin');
   session.answered();
 };

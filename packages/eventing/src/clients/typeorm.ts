@@ -30,10 +30,10 @@ export const fromTypeOrm = (dataSource: DataSource): DatabaseClient<EntityManage
     }
   };
   return {
-    query: ({ text, values = [], timeoutMs }) =>
-      withRunner((runner, session) => session.run(timeoutMs, () => runner.query(text, [...values]))),
-    transaction: (work) =>
-      withRunner((runner, session) => new Transaction(dataSource, runner, session).run(work).finally(() => session.leave())),
+    query: (statement) =>
+      withRunner((runner, session) => session.run(statement, () => runner.query(statement.text, [...(statement.values ?? [])]))),
+    transaction: (work, options) =>
+      withRunner((runner, session) => new Transaction(dataSource, runner, session).run(work, options?.signal)),
     queryIn: async (tx: EntityManager | undefined, { text, values = [] }) => {
       const own = tx && transactions.get(tx);
       if (own) return own.query(text, [...values]);
@@ -90,12 +90,12 @@ class Transaction {
     readonly session: PgSession,
   ) {}
 
-  async run<Result>(work: (tx: EntityManager) => Promise<Result>): Promise<Result> {
+  async run<Result>(work: (tx: EntityManager) => Promise<Result>, signal: AbortSignal | undefined): Promise<Result> {
     const { runner, session } = this;
     const { manager } = runner;
     transactions.set(manager, this);
     try {
-      session.expectAnswer(longestStatementMs);
+      session.expectAnswer(longestStatementMs, signal);
       await runner.startTransaction();
       session.answered();
       const result = await work(manager);

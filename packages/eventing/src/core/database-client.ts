@@ -1,5 +1,6 @@
+import { setMaxListeners } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { pauseBefore, withDeadline } from './background.js';
+import { pauseBefore, unlessAborted, withDeadline } from './background.js';
 import { isError, isObject } from './realms.js';
 import { isReadable, toText } from './thrown.js';
 
@@ -8,11 +9,8 @@ import { isReadable, toText } from './thrown.js';
  * it to support another client.
  */
 export interface DatabaseClient<Tx = unknown> extends Queryable {
-  /**
-   * Runs `work` in a new transaction, which commits if `work` resolves and rolls back if it rejects. If `startsWithQueryIn` is
-   * true, `work` begins by awaiting a `queryIn`, so you may send BEGIN together with that statement.
-   */
-  transaction<Result>(work: (tx: Tx) => Promise<Result>, options?: { readonly startsWithQueryIn?: boolean }): Promise<Result>;
+  /** Runs `work` in a new transaction, which commits if `work` resolves and rolls back if it rejects. */
+  transaction<Result>(work: (tx: Tx) => Promise<Result>, options?: TransactionOptions): Promise<Result>;
 
   /**
    * Runs a statement in the caller's transaction. If `tx` is not open, it must write nothing and reject with
@@ -47,6 +45,14 @@ export interface DatabaseClient<Tx = unknown> extends Queryable {
    * option `listen`, processes poll instead.
    */
   openConnection?(events: ConnectionEvents): OwnConnection;
+}
+
+/** Hints that the library passes to `transaction`. An adapter may ignore them. */
+export interface TransactionOptions {
+  /** If true, `work` begins by awaiting a `queryIn`, so you may send BEGIN together with that statement. */
+  readonly startsWithQueryIn?: boolean;
+  /** Aborts when the service stops. If BEGIN has no answer yet, you may close the connection. Later, the library calls `abandon`. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** The callbacks that the library passes to `openConnection`. */
@@ -95,6 +101,8 @@ export interface Statement {
   readonly planKey?: string | undefined;
   /** How many milliseconds the library waits for the result. After that, the adapter may close the connection. */
   readonly timeoutMs?: number;
+  /** Aborts when the service stops, and no longer waits for the result. The adapter may then close the connection too. */
+  readonly signal?: AbortSignal;
 }
 
 /** Thrown when a call that needs an open transaction, such as `publish`, did not get one. Nothing was written. */
@@ -202,25 +210,11 @@ export const withDeadlines = (database: Queryable, limitMs = longestStatementMs)
   },
 });
 
-/** After `close`, pending and new statements reject, so that an unresponsive database cannot hold up a stop. */
-export const closable = (database: Queryable): Queryable & { close(): void } => {
-  let waiting: Set<(error: Error) => void> | undefined = new Set();
-  const stopped = (): Error => new DatabaseUnavailable('the service has stopped');
-  return {
-    query: (statement) =>
-      new Promise((resolve, reject) => {
-        if (!waiting) throw stopped();
-        waiting.add(reject);
-        database
-          .query<never>(statement)
-          .then(resolve, reject)
-          .finally(() => waiting?.delete(reject));
-      }),
-    close: () => {
-      for (const reject of waiting ?? []) reject(stopped());
-      waiting = undefined;
-    },
-  };
+/** Once `signal` aborts, pending and new statements reject and free their connections, so that a blocked database cannot hold up a stop. */
+export const untilAborted = (database: Queryable, signal: AbortSignal): Queryable => {
+  // Each pending statement listens, and Node.js 20 warns of more than ten listeners.
+  setMaxListeners(Infinity, signal);
+  return { query: (statement) => unlessAborted(signal, () => database.query({ ...statement, signal })) };
 };
 
 /** Marks the failure of one of the library's own steps as an outage, because the handler is not to blame, whatever the cause. */

@@ -34,7 +34,7 @@ export const migrateDatabase = async <Tx>(
 const migrateUnlessLocked = async <Tx>(client: DatabaseClient<Tx>, signal = new AbortController().signal): Promise<boolean> => {
   let open: { readonly tx: Tx } | undefined;
   let backend: Backend | undefined;
-  const transaction = client.transaction(async (tx) => {
+  const migrateIn = async (tx: Tx): Promise<boolean> => {
     open = { tx };
     const run: Execute = (statement) => unlessAborted(signal, () => client.queryIn(tx, statement));
     await run(readCommitted);
@@ -44,7 +44,8 @@ const migrateUnlessLocked = async <Tx>(client: DatabaseClient<Tx>, signal = new 
     });
     if (backend) await migrateSchema(run);
     return backend !== undefined;
-  });
+  };
+  const transaction = client.transaction(migrateIn, { signal });
   const ended = Promise.allSettled([transaction]).then(() => (open = undefined));
   try {
     return await unlessAborted(signal, () => transaction);
