@@ -2,7 +2,7 @@ import Router from '@koa/router';
 import { stripeOperations } from '@ordermill/contracts';
 import { Database } from '@ordermill/eventing/event-sourcing';
 import { Clock, DomainError } from '@ordermill/kernel';
-import { HttpProblem, type PrincipalState, readBytes, type Resolve } from '@ordermill/service-kit';
+import { HttpProblem, parseInput, type PrincipalState, readBytes, type Resolve } from '@ordermill/service-kit';
 import { Stripe } from 'stripe';
 import { z } from 'zod';
 import { pageOfOtherProvider } from '../../../application/collecting/pay-on-page.js';
@@ -51,6 +51,7 @@ export const stripeWebhook = (get: Resolve): Router<PrincipalState> => {
       }
       throw new HttpProblem(400, code, refusals[code].detail);
     }
+    parseInput(withObject, event);
     await handleEvent(event, (err) => ctx.state.log.error({ err }, 'a Stripe event needs attention'));
     ctx.body = { received: true };
   });
@@ -75,6 +76,8 @@ const topicOf = (type: string): 'attempt' | 'page' | 'report' | undefined => {
   return undefined;
 };
 
+/** Stripe's library checks the signature of an event, but not its fields. */
+const withObject = z.object({ type: z.string(), data: z.object({ object: z.object({}) }) });
 const withMetadata = z.object({
   id: z.string().optional(),
   metadata: z.object({ orderId: z.uuid(), attemptId: z.uuid().optional(), checkoutId: z.uuid().optional() }),

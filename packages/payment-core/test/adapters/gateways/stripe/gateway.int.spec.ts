@@ -85,6 +85,20 @@ describe('Payments through Stripe', () => {
     expect(warnings()).to.have.length(2);
   });
 
+  it('names the missing field of an event that has a valid signature', async () => {
+    const type = 'charge.refunded';
+    for (const [event, path] of [
+      [{ type }, 'data'],
+      [{ type, data: null }, 'data'],
+      [{ type, data: {} }, 'data.object'],
+      [{ type: 7, data: { object: {} } }, 'type'],
+      [{ data: { object: {} } }, 'type'],
+    ] as const) {
+      const { status, body } = await sendSigned({ id: 'evt_1', ...event });
+      expect([status, body.code, body.errors?.[0]?.path]).to.deep.equal([400, 'invalid_request', path]);
+    }
+  });
+
   it('starts with a publishable key, but warns without quoting it', async () => {
     const other = await startPaymentService({ ...stripeSettings(stripe), STRIPE_SECRET_KEY: 'pk_live_example' });
     await other.close();
