@@ -10,3 +10,6 @@ const directory = process.cwd();
 // Checking the build takes seconds for each package, so callers that have just built everything skip it.
 if (process.env.ORDERMILL_IS_BUILT !== 'true') await bootstrap({ quiet: true, directories: [directory] });
 copyFileSync(join(root, 'LICENSE'), join(directory, 'LICENSE'));
+// Imported late, because it needs TypeScript, which bootstrap installs.
+const { omitUnusedTypes } = await import('./omit-unused-types.mjs');
+omitUnusedTypes(directory);

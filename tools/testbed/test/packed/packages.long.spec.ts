@@ -41,10 +41,10 @@ describe('the published packages, installed outside of the repository', () => {
   describe('@ordermill/eventing', () => {
     before(() => project.install('eventing'));
 
-    it('brings at most 10 packages and 4 MB', async () => {
+    it('brings at most 10 packages and 3.77 MB', async () => {
       const files = await readdir(join(cwd, 'node_modules'), { recursive: true });
       expect(files.filter((file) => /^(?:@[^/]+\/)?[^/@.]+\/package\.json$/.test(file))).to.have.lengthOf.within(2, 10);
-      expect(await project.sizeOf('node_modules')).to.be.below(4_000_000);
+      expect(await project.sizeOf('node_modules')).to.be.below(3_770_000);
       // No database client and no types are installed here.
       await run(process.execPath, ['--eval', "require('@ordermill/eventing')"], { cwd });
       const { stdout } = await run('npx', ['@ordermill/eventing', 'sql'], { cwd });

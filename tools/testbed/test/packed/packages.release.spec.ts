@@ -33,10 +33,11 @@ describe('the published packages, installed outside of the repository', () => {
     const cores = ['order-core', 'payment-core', 'voucher-core', 'event-store-core'];
     before(() => project.install(...consolePackages, ...cores, 'operations', 'service-kit'));
 
-    it('opens the console with its pages, in at most 60 MB beside the SDK of Stripe', async () => {
+    it('opens the console with its pages, in at most 56 MB beside the SDK of Stripe, of which at most 9 MB are ours', async () => {
       // It comes with payment-core, and the console does not load it.
       const stripe = await project.sizeOf('node_modules/stripe');
-      expect((await project.sizeOf('node_modules')) - stripe).to.be.below(60_000_000);
+      expect((await project.sizeOf('node_modules')) - stripe).to.be.below(56_000_000);
+      expect(await project.sizeOf('node_modules/@ordermill')).to.be.below(9_000_000);
 
       const database = await newDatabase(await project.run('npx', '@ordermill/eventing', 'sql'));
       const [rabbitmq, [port]] = await Promise.all([sharedBroker(), freePorts(1)]);

@@ -39,10 +39,11 @@ export class Project {
     await this.npmInstall(['@types/node@20', ...others, ...Object.values(await sharedTarballs())]);
   }
 
+  /** The bytes of all files in a folder. Directories do not count, because their size depends on the file system. */
   async sizeOf(folder: string): Promise<number> {
-    const files = await readdir(join(this.cwd, folder), { recursive: true });
-    const sizes = await Promise.all(files.map(async (file) => (await stat(join(this.cwd, folder, file))).size));
-    return sizes.reduce((sum, size) => sum + size, 0);
+    const names = await readdir(join(this.cwd, folder), { recursive: true });
+    const entries = await Promise.all(names.map((name) => stat(join(this.cwd, folder, name))));
+    return entries.filter((entry) => entry.isFile()).reduce((sum, { size }) => sum + size, 0);
   }
 
   /** TypeScript 5 must be installed in the project. The other versions come from the repository. */
