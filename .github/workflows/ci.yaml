@@ -15,7 +15,7 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  # Together, check and test run what .ci/run runs.
+  # Together, check and test run what .ci/run runs, and the quick tests on each supported Node.
   check:
     runs-on: ubuntu-24.04
     timeout-minutes: 20
@@ -36,13 +36,16 @@ jobs:
       matrix:
         node: [26]
         command:
-          - npm test
+          - npm run test:elsewhere
           - npm run test:long -- --shard 1/3
           - npm run test:long -- --shard 2/3
           - npm run test:long -- --shard 3/3
         include:
-          # The oldest Node that we support.
           - node: 20
+            command: npm test
+          - node: 22
+            command: npm test
+          - node: 24
             command: npm test
     steps:
       - uses: actions/checkout@v4
@@ -58,7 +61,7 @@ jobs:
           path: .artifacts/tests
           include-hidden-files: true
 
-  # test:release without the cluster test, which has only been run with cgroup v1, which hosted runners do not have.
+  # The rest of test:release, without the cluster test, which has only been run with cgroup v1, which hosted runners do not have.
   versions:
     if: github.event_name != 'pull_request'
     runs-on: ubuntu-24.04

@@ -7,6 +7,10 @@ import { workspaces } from '../shared/workspaces.mjs';
 /** The levels of `npm test`. */
 export const quickLevels = ['unit', 'int', 'e2e'];
 
+/** The major versions of Node that the README names. */
+export const newestNode = '26';
+export const supportedNodes = ['20', '22', '24', newestNode];
+
 /** A spec is named NAME.LEVEL.spec.ts, and its level alone says when it runs. */
 export const levels = ['check', ...quickLevels, 'long', 'release'];
 

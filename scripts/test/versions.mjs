@@ -2,11 +2,12 @@
 // The programs of the steps that repeat specs on other versions. What a step does not replace is the same as in CI.
 import { delimiter, join } from 'node:path';
 import { findNewestNpmPostgres, fromCondaForge, providePostgresFromNpm } from '@ordermill/testbed';
+import { newestNode } from './selection.mjs';
 
 /** @typedef {{ node?: string, postgres: string, rabbitmq?: string, env: NodeJS.ProcessEnv }} Programs */
 
 /** The oldest PostgreSQL that the library supports, and newer RabbitMQ and Node than most test machines have. */
-const versions = { postgres: 13, rabbitmq: 4, node: 26 };
+const versions = { postgres: 13, rabbitmq: 4, node: newestNode };
 
 /** @type {(step: string) => Promise<Programs | undefined>} */
 export const provideOtherVersions = async (step) => {
