@@ -188,11 +188,14 @@ export class PgSession {
   async rollBack(): Promise<void> {
     if (!this.isUsable) return;
     this.expectAnswer(longestStatementMs);
-    this.hasRollback = false;
-    await this.client.query('rollback').catch(() => this.close());
-    this.answered();
-    // A test tool may turn ROLLBACK into a rollback to a savepoint. The transaction that stays open is then the test's own.
-    if (this.status === 'E' || (this.status === 'T' && !this.hasRollback)) this.close();
+    try {
+      const result = await this.client.query('rollback');
+      this.answered();
+      // A test tool may turn ROLLBACK into a rollback to a savepoint. The transaction that stays open is then the test's own.
+      if (this.status === 'E' || (this.status === 'T' && result.command !== 'ROLLBACK')) this.close();
+    } catch {
+      this.close();
+    }
   }
 
   /**
