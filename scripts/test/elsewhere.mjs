@@ -14,13 +14,17 @@ const provideNode = async (major) => {
   if (process.versions.node.startsWith(`${major}.`)) return process.execPath;
   await bootstrap();
   const { fromCondaForge } = await import('@ordermill/testbed');
-  return join(fromCondaForge(`nodejs=${major}`), 'node');
+  try {
+    return join(fromCondaForge(`nodejs=${major}`), 'node');
+  } catch (error) {
+    return fail(`could not get Node ${major}. ${String(error)}`);
+  }
 };
 
 onInterrupt(130, { graceMs: STOP_MS });
 const args = process.argv.slice(2);
 const major = /^\d+$/.test(args[0] ?? '') ? String(args.shift()) : newestNode;
-const node = await provideNode(major).catch((error) => fail(`could not get Node ${major}. ${error.message}`));
+const node = await provideNode(major);
 const env = {
   ...process.env,
   PATH: [dirname(node), process.env.PATH].join(delimiter),
