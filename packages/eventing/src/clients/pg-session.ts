@@ -22,6 +22,11 @@ export class PgSession {
   isBeginDue = false;
   /** How many transactions have begun with the COMMIT of another since the connection left its pool. */
   chained = 0;
+  /** How many transactions the server has committed on this connection. */
+  commits = 0;
+  /** Whether BEGIN has only set a savepoint, as in a test that runs inside one outer transaction. */
+  private isNested = false;
+  private lastCommand = '';
   private isLent = false;
   private isSpoiled = false;
   private hasCommitted = false;
@@ -37,6 +42,9 @@ export class PgSession {
     if (!connection) return;
     this.status = 'I';
     connection.prependListener('commandComplete', ({ text }: { readonly text: string }) => {
+      this.lastCommand = text;
+      if (text === 'SAVEPOINT' && this.isWaiting) this.isNested = true;
+      if (text === 'COMMIT') this.commits += 1;
       if (text === 'COMMIT') this.hasCommitted = true;
       if (text === 'ROLLBACK') this.hasRollback = true;
     });
@@ -52,6 +60,7 @@ export class PgSession {
     const session = sessions.get(client) ?? new PgSession(client as Client);
     sessions.set(client, session);
     session.isLent = false;
+    session.isNested = false;
     session.isBeginDue = false;
     session.chained = isChained ? session.chained + 1 : 0;
     return session;
@@ -166,9 +175,16 @@ export class PgSession {
       return result;
     } catch (error) {
       const cause = failure ? failure.error : error;
-      await this.recover(cause);
+      await this.recoverAfterClient(cause);
       throw cause;
     }
+  }
+
+  /** Like `recover`, for a client that sends ROLLBACK itself. If that has undone a nested transaction, another ROLLBACK would end the outer one. */
+  async recoverAfterClient(error: unknown): Promise<void> {
+    const isBackInOuter = this.isNested && this.lastCommand === 'ROLLBACK' && this.status === 'T' && this.isAnswered;
+    if (isBackInOuter && !this.isWaiting && this.isUsable) noteConnectionState(error, 'working');
+    else await this.recover(error);
   }
 
   /** Call this when a transaction has failed. Afterwards the connection is outside a transaction, or closed. Never rejects. */

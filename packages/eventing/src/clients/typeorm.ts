@@ -1,7 +1,13 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Pool } from 'pg';
 import type { DataSource, EntityManager, QueryRunner } from 'typeorm';
-import { type DatabaseClient, type Loan, longestStatementMs, TransactionRequiredError } from '../core/database-client.js';
+import {
+  CommitRefused,
+  type DatabaseClient,
+  type Loan,
+  longestStatementMs,
+  TransactionRequiredError,
+} from '../core/database-client.js';
 import { endedByHandler, ignore, lastStatement, refuse, throwUncommitted, throwUnconnected } from './failures.js';
 import { PgLoan } from './pg-loan.js';
 import { abandonConnection, listenForErrors, PgSession } from './pg-session.js';
@@ -93,6 +99,7 @@ class Transaction {
   async run<Result>(work: (tx: EntityManager) => Promise<Result>, signal: AbortSignal | undefined): Promise<Result> {
     const { runner, session } = this;
     const { manager } = runner;
+    const commitsBefore = session.commits;
     transactions.set(manager, this);
     try {
       session.expectAnswer(longestStatementMs, signal);
@@ -105,10 +112,15 @@ class Transaction {
       if (await session.needsLastStatement()) await this.query(lastStatement).catch(throwUncommitted);
       await this.end(() => runner.commitTransaction());
       session.checkCommitted();
+      // A subscriber may have begun a transaction and not ended it. If it did so before the commit, TypeORM has only released a savepoint.
+      const hasCommitted = session.commits > commitsBefore;
+      if (!hasCommitted && runner.isTransactionActive && session.status === 'T')
+        throw new CommitRefused('The transaction could not commit, because a nested transaction began during its commit');
+      if (hasCommitted && session.status !== 'I') await session.rollBack();
       return result;
     } catch (error) {
       await this.end(() => runner.rollbackTransaction()).catch(ignore);
-      await session.recover(error);
+      await session.recoverAfterClient(error);
       throw error;
     } finally {
       transactions.delete(manager);

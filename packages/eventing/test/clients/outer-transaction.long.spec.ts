@@ -8,18 +8,25 @@ import { failureOf } from './loans.js';
 
 const clients = { onPg, onTypeOrm, onKnex, onDrizzle } as unknown as Record<string, Connect>;
 
-/** Replaces the statements that begin with one of these words, on every connection. */
-const rewrite = (replacements: Readonly<Record<string, string>>) => {
+/** Replaces statements on every connection. `replace` gets the first word of each in lower case. */
+const rewrite = (replace: (word: string) => string | undefined) => {
   const query = Reflect.get(pg.Client.prototype, 'query') as (...args: unknown[]) => never;
   sinon.replace(pg.Client.prototype, 'query', function (this: pg.Client, input: string | { text?: string }, ...rest: unknown[]) {
     const text = typeof input === 'string' ? input : (input.text ?? '');
-    const replacement = replacements[/^\w*/.exec(text)?.[0].toLowerCase() ?? ''];
-    return query.call(this, replacement ?? input, ...rest);
+    return query.call(this, replace(/^\w*/.exec(text)?.[0].toLowerCase() ?? '') ?? input, ...rest);
   } as never);
 };
 
-const beginSavepoint = 'savepoint of_test';
-const savepoints = { begin: beginSavepoint, start: beginSavepoint, commit: 'release of_test', rollback: 'rollback to of_test' };
+/** As in such tools, a COMMIT or ROLLBACK too many ends the outer transaction. */
+const useSavepoints = () => {
+  let depth = 0;
+  rewrite((word) => {
+    if (word === 'begin' || word === 'start') return `savepoint level_${++depth}`;
+    if (word === 'commit' && depth > 0) return `release level_${depth--}`;
+    if (word === 'rollback' && depth > 0) return `rollback to level_${depth--}`;
+    return undefined;
+  });
+};
 
 for (const [name, connect] of Object.entries(clients))
   describe(`A transaction whose statements a tool rewrites, ${name}`, () => {
@@ -47,17 +54,15 @@ for (const [name, connect] of Object.entries(clients))
     it("keeps the test's own transaction open, if the tool turns the others into savepoints", async () => {
       await service.database.query({ text: 'begin' });
       await service.database.query({ text: 'insert into note values (1)' });
-      rewrite(savepoints);
+      useSavepoints();
       await service.database.transaction(async (tx) => void (await service.run(tx, 'insert into note values (2)')));
       expect(await notes()).to.deep.equal([1, 2]);
-      // The other clients send ROLLBACK themselves, and the adapter sends another if the connection is still in a transaction.
-      if (name !== 'onPg') return;
       expect(await insertAndFail(3)).to.have.property('message', 'declined');
       expect(await notes()).to.deep.equal([1, 2]);
     });
 
     it('loses its connection if it fails and the server never gets its ROLLBACK', async () => {
-      rewrite({ rollback: 'select 1' });
+      rewrite((word) => (word === 'rollback' ? 'select 1' : undefined));
       expect(await insertAndFail(1)).to.have.property('message', 'declined');
       expect(await notes()).to.deep.equal([]);
     });

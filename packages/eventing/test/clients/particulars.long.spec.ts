@@ -180,6 +180,26 @@ describe('the transaction of a handler', () => {
       expect(await notes()).to.deep.equal([0, 1, 2]);
     });
 
+    it('is rolled back and rejected if a subscriber begins a nested transaction before the commit, and does not end it', async () => {
+      dataSource.subscribers.push({ beforeTransactionCommit: ({ queryRunner }) => queryRunner.startTransaction() });
+      const error = await failureOf(fromTypeOrm(dataSource).transaction((tx) => tx.query(insert(1))));
+      expect(error).to.have.property('message').that.includes('nested transaction');
+      await dataSource.query('commit');
+      expect(await notes()).to.deep.equal([]);
+    });
+
+    it('does not leave a transaction in the pool that a subscriber begins after the commit', async () => {
+      dataSource.subscribers.push({
+        afterTransactionCommit: async ({ queryRunner }) => {
+          await queryRunner.startTransaction();
+          await queryRunner.query(insert(2));
+        },
+      });
+      await fromTypeOrm(dataSource).transaction((tx) => tx.query(insert(1)));
+      await dataSource.query('commit');
+      expect(await notes()).to.deep.equal([1]);
+    });
+
     it('runs a statement that has begun when the handler returns', async () => {
       await handle(fromTypeOrm(dataSource), async (tx) => void tx.query(insert(1)));
       expect(await notes()).to.deep.equal([0, 1]);
