@@ -1,5 +1,4 @@
-import { withoutRootCause } from '@ordermill/eventing/internal';
-import { z } from 'zod';
+import { errorTextOf, withoutRootCause } from '@ordermill/eventing/internal';
 
 /** A first line such as `ZodError: [` or `Validation failed:` only introduces the lines that follow it. */
 const introduction = /(^|[:[{(])\s*$/;
@@ -8,12 +7,12 @@ const content = /[^\s[\]{}(),]/;
 
 /**
  * A stored error as one line of at most `maxLength` characters, for lists. If it is too long, the line keeps its start and its last part, which
- * usually says why: the cause of a failed `fetch`, or the broken constraint in Knex and Prisma.
+ * usually says why: the cause of a failed `fetch`, or the broken constraint in Prisma.
  */
 export const toErrorLine = (error: string, maxLength = 120): string => {
   const message = withoutRootCause(error);
-  const [first = '', ...further] = withReadableIssues(message).split(/\r?\n/);
-  const cause = error.slice(message.length);
+  const [first = '', ...further] = withReadableIssues(errorTextOf(message)).split(/\r?\n/);
+  const cause = withReadableIssues(error.slice(message.length));
   const lines = introduction.test(first) ? [first, ...further, cause] : [first, cause];
   const parts = lines.filter((line) => content.test(line)).map((line) => line.trim());
   const whole = parts.join(' ');
@@ -22,22 +21,17 @@ export const toErrorLine = (error: string, maxLength = 120): string => {
   return `${keepStart(parts.join(' '), maxLength - end.length - 1)} ${end}`;
 };
 
-const zodIssue = z.object({ path: z.array(z.union([z.string(), z.number()])), message: z.string() });
+/** The `path` and the `message` of an issue of Zod, which has them in either order. */
+const zodIssue = /"path": \[([^\]]*)\],\s*"message": "(.*?)(?<!\\)"|"message": "((?:[^"\\]|\\.)*)",\s*"path": \[([^\]]*)\]/g;
 
-/** The message of a ZodError is an indented JSON list. Its issues are read one by one, because a long list is stored without its middle. */
-const withReadableIssues = (message: string): string => {
-  const list = message.indexOf('[\n  {');
-  const issues = (message.match(/^ {2}\{$.*?^ {2}\}/gms) ?? []).flatMap(describeIssue);
-  return list < 0 || issues.length === 0 ? message : message.slice(0, list) + issues.join('; ');
-};
+/** The message of a ZodError is a JSON list of issues. It cannot be parsed as a whole, because a long list is stored without its middle. */
+const withReadableIssues = (text: string): string =>
+  text.replace(/\[\s+\{.*\}\s+\]/s, (list) => Array.from(list.matchAll(zodIssue), describeIssue).join('; ') || list);
 
-const describeIssue = (json: string): string[] => {
-  try {
-    const { path, message } = zodIssue.parse(JSON.parse(json));
-    return [path.length === 0 ? message : `${path.join('.')}: ${message}`];
-  } catch {
-    return [];
-  }
+const describeIssue = (match: RegExpExecArray): string => {
+  const path = (match[1] ?? match[4] ?? '').replaceAll(/["\s]/g, '').replaceAll(',', '.');
+  const message = (match[2] ?? match[3] ?? '').replaceAll('\\"', '"');
+  return path === '' ? message : `${path}: ${message}`;
 };
 
 // These count whole characters, so that they do not cut an emoji in half.

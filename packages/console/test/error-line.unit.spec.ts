@@ -30,6 +30,24 @@ describe('the line of an error in a list', () => {
     expect(toErrorLine(errorTextOf(`ZodError: ${error?.message}`))).to.match(/^ZodError: items\.0: Invalid input.*items\.99: /);
   });
 
+  it('has the field of a ZodError that another error quotes, or has as its cause', () => {
+    const { error } = z.object({ size: z.enum(['S', 'M']) }).safeParse({});
+    const issue = 'size: Invalid option: expected one of "S"|"M"';
+    expect(toErrorLine(`Error: ${error?.message} in order 42`)).to.equal(`Error: ${issue} in order 42`);
+    const oneLine = error?.message.replaceAll(/\s+/g, ' ');
+    expect(toErrorLine(`Error: bad order\n(caused by ZodError: ${oneLine})`)).to.equal(
+      `Error: bad order (caused by ZodError: ${issue})`,
+    );
+  });
+
+  it('has the field of an issue whose message comes first', () => {
+    const issues = [
+      { message: 'too short', path: ['name'] },
+      { path: ['age'], message: 'too low' },
+    ];
+    expect(toErrorLine(`ZodError: ${JSON.stringify(issues, null, 2)}`)).to.equal('ZodError: name: too short; age: too low');
+  });
+
   it('has only the message of an issue without a field', () => {
     const { error } = z.string().safeParse(1);
     expect(toErrorLine(`ZodError: ${error?.message}`)).to.equal('ZodError: Invalid input: expected string, received number');

@@ -18,11 +18,13 @@ export const shortenToBytes = (text: string, maxBytes: number): string => {
   return short;
 };
 
-/** Shortens the message of a stack, and drops its last frames. The message and the frames can each claim half of the limit. */
-export const shortenStack = (stack: string, maxBytes: number): string => {
-  const lines = stack.split('\n');
-  const firstFrame = lines.findLastIndex((line) => !/^ +at /.test(line)) + 1;
-  const message = lines.slice(0, firstFrame).join('\n');
+/**
+ * Shortens the message of a stack, and drops its last frames. The message and the frames can each claim half of the limit. `headline` is the
+ * error's name and message, which may quote the frames of another error.
+ */
+export const shortenStack = (stack: string, headline: string, maxBytes: number): string => {
+  const known = stack.startsWith(headline) ? headline.length : 0;
+  const message = stack.slice(0, known + stack.slice(known).search(/\n +at |$/));
   const frames = stack.slice(message.length);
   const bytesForMessage = Math.max(maxBytes / 2, maxBytes - Buffer.byteLength(frames));
   return truncate(shortenToBytes(message, bytesForMessage) + frames, maxBytes);

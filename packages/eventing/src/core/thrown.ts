@@ -23,7 +23,7 @@ export const describeError = (value: unknown): Description => {
   if (causes.length === 0) return { error, stack };
   // Leave out the middle of a long list, because the last cause is the one that says why.
   causes.splice(limits.keptCauses - 1, Math.max(0, causes.length - limits.keptCauses));
-  return { error, stack: [shortenStack(stack || error, limits.ownStackBytes), ...causes].join(causedBy) };
+  return { error, stack: [shortenStack(stack || error, error, limits.ownStackBytes), ...causes].join(causedBy) };
 };
 
 /** The line of the innermost cause, such as `Error: connect ECONNREFUSED`. Undefined if there is none, or if `error` repeats its message. */
@@ -32,7 +32,8 @@ export const rootCauseOf = ({ error, stack }: Description): string | undefined =
   if (start < 0) return undefined;
   const [line = ''] = stack.slice(start + causedBy.length).split('\n', 1);
   const message = line.replace(/^[^:]*: /, '');
-  const isRepeated = message.split(gap).every((part) => toOneLine(error).includes(part));
+  const errorLine = toOneLine(error);
+  const isRepeated = message.split(gap).every((part) => errorLine.includes(part));
   return isRepeated ? undefined : shorten(line, limits.causeLineLength);
 };
 
@@ -113,7 +114,7 @@ const describeCause = (cause: unknown): string => {
   const label = [readText(cause, 'name'), message.includes(code) ? '' : `[${code}]`].filter(Boolean).join(' ');
   const line = shorten(toOneLine([label, message].filter(Boolean).join(': ')), limits.causeLineLength);
   const frames = readText(cause, 'stack').match(/^ +at .*/gm) ?? [];
-  return line && shortenStack([line, ...frames].join('\n'), limits.causeBytes);
+  return line && shortenStack([line, ...frames].join('\n'), line, limits.causeBytes);
 };
 
 const toOneLine = (text: string): string => text.replaceAll(/\s+/g, ' ').trim();

@@ -1,5 +1,5 @@
 import type { Message, Postponed } from '../core/ports.js';
-import { shorten } from '../core/shorten.js';
+import { shorten, shortenToBytes } from '../core/shorten.js';
 import { type Description, rootCauseOf } from '../core/thrown.js';
 import { storable } from '../postgres/sql.js';
 
@@ -16,7 +16,8 @@ export const errorTextOf = (error: string): string => storable(shorten(error, ma
 
 /** Work that waits for a retry has no column for a stack, so its error gets the innermost cause as a last line, for the operators' lists. */
 export const withRootCause = (failure: Description): string => {
-  const cause = rootCauseOf(failure);
+  // The error may quote its cause in the middle, which is not stored.
+  const cause = rootCauseOf({ error: shortenToBytes(failure.error, maxErrorLength), stack: failure.stack });
   if (cause === undefined) return failure.error;
   const line = `\n(caused by ${cause})`;
   return shorten(failure.error, maxErrorLength - line.length) + line;

@@ -90,16 +90,26 @@ describe('the description of an error', () => {
     expect(rootCauseOf(describeError(new Error(`not stored: ${cause.message}`, { cause })))).to.equal(undefined);
   });
 
+  it('repeats a cause that the error quotes only in the part that is not stored', () => {
+    const cause = refused('10.0.0.7:443');
+    const error = new Error(`${'x'.repeat(2_000)} ${cause.message} ${'x'.repeat(2_000)}`, { cause });
+    expect(errorTextOf(withRootCause(describeError(error)))).to.include(cause.message);
+  });
+
   it('keeps both ends of each long message, and its first frame, in every store', () => {
     const filler = fc
       .tuple(fc.constantFrom('x', 'ü', '語', '📦', 'line\n', '\n    at quoted (frame.js:1:1)'), fc.nat(6_000))
       .map(([unit, count]) => unit.repeat(count));
     const frames = (name: string, count: number) => `\n    at ${name} (/srv/app/dist/handlers/invoices.js:1:1)`.repeat(count);
-    const link = fc.record({ text: filler, frameCount: fc.integer({ min: 1, max: 200 }) });
+    const link = fc.record({
+      text: filler,
+      frameCount: fc.integer({ min: 1, max: 200 }),
+      trailer: fc.constantFrom('', '\n', '\nFrom previous event:'),
+    });
     const property = fc.property(fc.array(link, { minLength: 1, maxLength: 7 }), (chain) => {
-      const thrown = chain.reduceRight<Error | undefined>((cause, { text, frameCount }, depth) => {
+      const thrown = chain.reduceRight<Error | undefined>((cause, { text, frameCount, trailer }, depth) => {
         const message = `start${depth} ${text}\nend${depth}`;
-        const stack = `Error: ${message}${frames(`frame${depth}`, frameCount)}`;
+        const stack = `Error: ${message}${frames(`frame${depth}`, frameCount)}${trailer}`;
         return Object.assign(new Error(message, { cause }), { stack });
       }, undefined);
       const failure = { ...describeError(thrown), reason: 'exhausted', tries: 1 } as const;

@@ -2,6 +2,7 @@ import { serviceOf } from '../../core/consumer-names.js';
 import type { Queryable } from '../../core/database-client.js';
 import { newId } from '../../core/event.js';
 import { InvalidValue } from '../../core/validation.js';
+import { shorten } from '../../core/shorten.js';
 import { isoTextOf, storable } from '../../postgres/sql.js';
 import { bodyOfTimer, envelopeOfTimer } from '../../queue/timers.js';
 import { keyPrefixOf, notStarted, timerTypes } from './names.js';
@@ -187,7 +188,7 @@ export const readSaga = async (database: Queryable, consumer: string, subject: s
 };
 
 /** A reason as it is stored. */
-export const reasonOf = (text: string): string => storable(text.slice(0, limits.reason));
+export const reasonOf = (text: string): string => storable(shorten(text, limits.reason));
 
 /**
  * Sets a timer with which the service fails a saga, as `fail(reason)` does, as soon as it runs. The timer has the extensions of the saga. It does

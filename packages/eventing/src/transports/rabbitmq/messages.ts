@@ -220,7 +220,7 @@ export const deadLetterHeaders = (history: History, failure: Failure, origin: st
     'x-ordermill-subject': truncate(failure.event.subject, maxBytes.error),
   }),
   'x-ordermill-reason': failure.reason,
-  'x-ordermill-stack': shortenStack(failure.stack, maxBytes.stack),
+  'x-ordermill-stack': shortenStack(failure.stack, failure.error, maxBytes.stack),
   'x-ordermill-tries': history.earlierAttempts + failure.tries,
   'x-ordermill-origin': origin,
   'x-ordermill-failed-at': now.toISOString(),
