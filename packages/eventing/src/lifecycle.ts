@@ -1,4 +1,5 @@
 import { AsyncResource } from 'node:async_hooks';
+import { setMaxListeners } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { inspect } from 'node:util';
 import { assemble, type BusOptions, listenOf, prepareSchema, type Setup } from './assembly.js';
@@ -185,7 +186,12 @@ export class Lifecycle<Tx> {
 
   private open(listen: Setup<Tx>['listen'], stopping: AbortSignal): Running {
     const statements = new AbortController();
-    this.statements = untilAborted(this.setup.options.database, statements.signal);
+    const database = untilAborted(this.setup.options.database, statements.signal);
+    // The statements of a start learn of a stop at once. If they are blocked, they may hold the connections that the stop itself needs.
+    const signal = AbortSignal.any([stopping, statements.signal]);
+    setMaxListeners(Infinity, signal);
+    const isStarting = (): boolean => this.started === undefined && !stopping.aborted;
+    this.statements = { query: (statement) => database.query(isStarting() ? { ...statement, signal } : statement) };
     const { bus, runtime } = assemble({
       ...this.setup,
       log: this.logOn(this.statements),

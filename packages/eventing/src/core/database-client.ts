@@ -214,7 +214,7 @@ export const withDeadlines = (database: Queryable, limitMs = longestStatementMs)
 export const untilAborted = (database: Queryable, signal: AbortSignal): Queryable => {
   // Each pending statement listens, and Node.js 20 warns of more than ten listeners.
   setMaxListeners(Infinity, signal);
-  return { query: (statement) => unlessAborted(signal, () => database.query({ ...statement, signal })) };
+  return { query: (statement) => unlessAborted(signal, () => database.query({ signal, ...statement })) };
 };
 
 /** Marks the failure of one of the library's own steps as an outage, because the handler is not to blame, whatever the cause. */

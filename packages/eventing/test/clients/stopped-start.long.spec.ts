@@ -20,12 +20,17 @@ const withoutDeadlines = (database: DatabaseClient): DatabaseClient => ({
   query: ({ timeoutMs: _timeoutMs, ...statement }) => database.query(statement),
 });
 
-const stopWhileLocked = async (connect: Connect, table: string): Promise<void> => {
+const stopWhileLocked = async (
+  connect: Connect,
+  table: string,
+  { consumers = [] as string[], timeoutMs = 0 } = {},
+): Promise<void> => {
   const url = await createEmptyDatabase();
   const service = await connect(url);
   const database = withoutDeadlines(service.database);
   const eventing = createEventing({ service: 'post', database, broker: 'postgres', onError: () => undefined });
   eventing.on('parcel.packed', () => undefined);
+  for (const name of consumers) eventing.consumer(name).on('parcel.packed', () => undefined);
   await eventing.prepare();
   const maintenance = new pg.Client(url);
   await maintenance.connect();
@@ -35,10 +40,10 @@ const stopWhileLocked = async (connect: Connect, table: string): Promise<void> =
     const waiting = `select from pg_locks where not granted and relation = 'eventing.${table}'::regclass
                      and database = (select oid from pg_database where datname = current_database())`;
     await until(async () => (await maintenance.query(waiting)).rowCount !== 0);
-    await eventing.stop({ timeoutMs: 0 });
-    await starting;
     let isClosed = false;
-    void service.close().then(() => (isClosed = true));
+    void Promise.all([eventing.stop({ timeoutMs }), starting])
+      .then(() => service.close())
+      .then(() => (isClosed = true));
     await until(() => isClosed, { goal: `the pool closes while ${table} is locked` });
   } finally {
     await maintenance.end();
@@ -51,6 +56,10 @@ for (const [name, connect] of Object.entries(clients))
 
     it('lets the pool close, although it waits for a locked table', async () => {
       await Promise.all(tables.map((table) => stopWhileLocked(connect, table)));
+    });
+
+    it('does not make stop() wait for its timeout, although it has taken every connection of the pool', async () => {
+      await stopWhileLocked(connect, 'pauses', { consumers: ['mail', 'print'], timeoutMs: 3_600_000 });
     });
 
     it('lets the pool close, although the BEGIN of its migration has no answer', async () => {
