@@ -4,16 +4,20 @@ import sinon from 'sinon';
 import { newId } from '../../src/core/event.js';
 
 const timeOf = (id: string) => Number.parseInt(id.replace('-', '').slice(0, 12), 16);
-const newIds = (count: number) => Array.from({ length: count }, () => newId());
 
 describe('newId', () => {
   let now: number;
-  beforeEach(() => {
-    now = Date.UTC(2020, 0, 1);
-    // Sinon would record each of the many calls.
+  beforeEach(() => (now = Date.UTC(2020, 0, 1)));
+
+  /** The clock is replaced only during these calls, because Mocha measures its timeouts with it. */
+  const newIds = (count: number) => {
     sinon.replace(Date, 'now', () => now);
-  });
-  afterEach(() => sinon.restore());
+    try {
+      return Array.from({ length: count }, () => newId());
+    } finally {
+      sinon.restore();
+    }
+  };
 
   it('increases, however many ids share a millisecond', () => {
     const burst = fc.record({ ms: fc.nat(3), count: fc.constantFrom(1, 2, 4_095, 4_096, 4_097, 9_000) });
@@ -37,7 +41,7 @@ describe('newId', () => {
   it('runs one millisecond ahead for each 4,096 ids, until the clock catches up', () => {
     expect(timeOf(newIds(10_000).at(-1) ?? '')).to.equal(now + 2);
     now += 3;
-    expect(timeOf(newId())).to.equal(now);
+    expect(newIds(1).map(timeOf)).to.deep.equal([now]);
   });
 
   it('is a UUID of version 7 whose last 62 bits are random within a millisecond', () => {
