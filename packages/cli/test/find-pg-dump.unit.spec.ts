@@ -1,6 +1,7 @@
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { delimiter, join, relative } from 'node:path';
 import { PassThrough } from 'node:stream';
+import { text } from 'node:stream/consumers';
 import { temporaryDirectory } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { findPgDump } from '../src/find-pg-dump.js';
@@ -15,7 +16,7 @@ describe('findPgDump', () => {
     const PATH = versions.map((version) => join(directory, String(version))).join(delimiter) || directory;
     const stderr = new PassThrough();
     const found = await findPgDump(serverVersion, { env: { PATH }, stderr }).then((path) => relative(directory, path), String);
-    return { found, warnings: String(stderr.read() ?? '') };
+    return { found, warnings: await text(stderr.end()) };
   };
 
   before(async () => {

@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { PassThrough } from 'node:stream';
+import { text as readText } from 'node:stream/consumers';
 import { expect } from 'chai';
 import { confirm, ProgressBar, tableOf } from '../../src/cli/terminal.js';
 
@@ -32,7 +33,7 @@ describe('confirm', () => {
     const ended = ask(true);
     ended.stdin.end();
     expect(await ended.answer).to.equal(false);
-    expect(String(ended.stderr.read())).to.equal('Continue? [y/N] \n');
+    expect(await readText(ended.stderr.end())).to.equal('Continue? [y/N] \n');
     const interrupt = new AbortController();
     const { answer } = ask(true, interrupt.signal);
     interrupt.abort();
@@ -45,20 +46,20 @@ describe('confirm', () => {
 });
 
 describe('a progress bar', () => {
-  const drawnOn = (isTTY: boolean): string => {
+  const drawnOn = (isTTY: boolean): Promise<string> => {
     const output = Object.assign(new PassThrough(), { isTTY });
     const bar = new ProgressBar(output);
     bar.show({ label: 'sent', done: 1_000, total: 4_000 });
     bar.clear();
-    return String(output.read() ?? '');
+    return readText(output.end());
   };
 
-  it('is one line that is cleared at the end', () => {
-    expect(drawnOn(true)).to.equal(`\r\u001B[K${'█'.repeat(6)}${'░'.repeat(18)} 1,000/4,000 sent\r\u001B[K`);
+  it('is one line that is cleared at the end', async () => {
+    expect(await drawnOn(true)).to.equal(`\r\u001B[K${'█'.repeat(6)}${'░'.repeat(18)} 1,000/4,000 sent\r\u001B[K`);
   });
 
-  it('writes nothing to a file', () => {
-    expect(drawnOn(false)).to.equal('');
+  it('writes nothing to a file', async () => {
+    expect(await drawnOn(false)).to.equal('');
   });
 });
 

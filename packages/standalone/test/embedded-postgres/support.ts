@@ -4,6 +4,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { text } from 'node:stream/consumers';
 import { expect } from 'chai';
 import pg from 'pg';
 import { startEmbeddedPostgres } from '../../src/embedded-postgres.js';
@@ -72,19 +73,20 @@ export class Owner {
   private constructor(
     readonly process: ChildProcess,
     private readonly lines: AsyncIterator<string>,
+    private readonly errors: Promise<string>,
   ) {}
 
   static spawn(dataDir: string, options: SpawnOptions = {}): Owner {
     const args = ['--input-type=module', '--eval', program(dataDir)];
     const child = spawn(process.execPath, args, { ...options, stdio: ['pipe', 'pipe', 'pipe'] });
-    return new Owner(child, createInterface({ input: child.stdout })[Symbol.asyncIterator]());
+    return new Owner(child, createInterface({ input: child.stdout })[Symbol.asyncIterator](), text(child.stderr));
   }
 
   /** The next line of its output. The first line is the URL of its server. Rejects with its errors when it ends. */
   async line(): Promise<string> {
     const next = await this.lines.next();
     if (!next.done) return next.value;
-    throw new Error(String(this.process.stderr?.read()));
+    throw new Error(await this.errors);
   }
 
   async end(): Promise<void> {
