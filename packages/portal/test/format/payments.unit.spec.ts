@@ -16,6 +16,7 @@ import { cancelReason } from '../../src/format/words.js';
 import { orderPaymentBadge, refundOutcome } from '../../src/pages/shop/words.js';
 import { canWithdraw } from '../../src/pages/shop/withdrawal.js';
 import { cancellationText } from '../../src/format/cancellation.js';
+import { useLanguage } from '../support/language.js';
 
 const createdAt = '2026-11-21T10:00:00Z';
 const id = '01a1fcaa-8b52-7417-a60b-52b7150fb667';
@@ -99,6 +100,8 @@ describe('The words for money that has not moved', () => {
 });
 
 describe('An order of 34.90 with a refund of 30.00 and then a chargeback of 34.90', () => {
+  useLanguage('en-GB');
+
   const small = { ...order, amount: '34.90' };
   const paidOut = { ...refund, amount: '30.00', status: 'succeeded' } as const;
   const payment: PaymentResponse = {

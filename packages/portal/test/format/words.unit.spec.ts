@@ -1,6 +1,7 @@
 import { expect } from 'chai';
 import { eventDetails, eventTitle } from '../../src/format/events.js';
 import { cancelReason, notCancellable, orderTitle, sentence, voucherBadge } from '../../src/format/words.js';
+import { useLanguage } from '../support/language.js';
 
 const id = '01a1fcaa-8b52-7417-a60b-52b7150fb667';
 
@@ -38,6 +39,8 @@ describe('The words for an order', () => {
 });
 
 describe('The words for an event', () => {
+  useLanguage('en-GB');
+
   it('name its type, also if the type is unknown', () => {
     expect(eventTitle({ type: 'payment.confirmed' })).to.equal('Payment received');
     expect(eventTitle({ type: 'parcel.left_depot' })).to.equal('Parcel left depot');

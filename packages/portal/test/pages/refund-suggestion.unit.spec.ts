@@ -2,6 +2,7 @@ import type { OrderResponse } from '@ordermill/contracts';
 import { expect } from 'chai';
 import { openRefundWarning, otherRefundsOf, reducedInvoiceOf, suggestRefund } from '../../src/pages/shop/refund-suggestion.js';
 import { packingBadges } from '../../src/pages/shop/words.js';
+import { useLanguage } from '../support/language.js';
 
 const mugs = { name: 'Mug', price: '12.00', quantity: 3, netAmount: '32.00' };
 const suggest = (item: object, quantity: number, currency = 'EUR') =>
@@ -15,6 +16,8 @@ describe('A corrected invoice', () => {
 });
 
 describe('The refunds apart from those for pieces', () => {
+  useLanguage('en-GB');
+
   it('leave out what was rounded up for the payment gateway', () => {
     const cancellations = [{ number: 1, lines: [], refund: '3.333', createdAt: '' }];
     const other = (refunded: string) =>
@@ -69,6 +72,8 @@ describe('The warning for a packer after the mug was cancelled', () => {
 });
 
 describe('The suggested refund', () => {
+  useLanguage('en-GB');
+
   it('is what the customer paid for the pieces after discounts, rounded down', () => {
     const { total, lines } = suggest({}, 2);
     expect(total).to.equal('21.32');

@@ -2,6 +2,7 @@ import type { HistoryEntry } from '@ordermill/contracts';
 import { expect } from 'chai';
 import { eventDetails, eventTitle, isInTimeline } from '../../src/format/events.js';
 import { describeForStaff } from '../../src/pages/shop/timeline.js';
+import { useLanguage } from '../support/language.js';
 
 const eventOf = (type: string, actor: string | null, data: HistoryEntry['data'] = {}): HistoryEntry => ({
   id: type,
@@ -27,6 +28,8 @@ const lineOf = (event: HistoryEntry): string => {
 };
 
 describe('The timeline for staff', () => {
+  useLanguage('en-GB');
+
   it('says who acted, unless a service did', () => {
     const actors = ['packer', 'key:scanner', 'ada', 'f81d4fae', 'order', null];
     expect(actors.map((actor) => lineOf(eventOf('order.sent', actor)))).to.deep.equal([
@@ -62,6 +65,8 @@ describe('The timeline for staff', () => {
 });
 
 describe('The timeline for everyone', () => {
+  useLanguage('en-GB');
+
   it('has the refund that is paid, not the one that was asked for', () => {
     const part = { number: 1, lines: [], createdAt: '' };
     const event = eventOf('order.items-cancelled', 'admin', { ...part, refund: '3000.00', currency: 'EUR' });
