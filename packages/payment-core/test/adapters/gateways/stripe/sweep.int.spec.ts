@@ -32,8 +32,8 @@ describe('The sweep of Stripe', () => {
     for (const request of [/^GET .*events/, /^GET .*payment_intents/]) stripe.failNext(request, 'before', 'disconnect');
     const news = async (id: string): Promise<readonly string[]> => (await service.published(id)).slice(2).map(({ type }) => type);
     await until(
-      () => elapse().then(() => news(refunded)),
-      ({ length }) => length > 0,
+      () => elapse().then(() => Promise.all([news(refunded), news(disputed)])),
+      (both) => both.every(({ length }) => length > 0),
     );
     expect(await news(refunded)).to.deep.equal(['payment.refunded', 'payment.reversed']);
     expect(await news(disputed)).to.deep.equal(['payment.disputed']);
@@ -55,7 +55,10 @@ describe('The sweep of Stripe', () => {
 
     const listed = () =>
       listUnknownPayments({ query: (statement) => service.database.query(statement), columnsOf: async () => ['reference'] });
-    expect(await listed()).to.deep.equal([{ reference, orderId, amount: '20.00', currency: 'EUR' }]);
+    // The sweep logs the money before it stores the row.
+    expect(await until(listed, ({ length }) => length > 0)).to.deep.equal([
+      { reference, orderId, amount: '20.00', currency: 'EUR' },
+    ]);
     for (const left of [['5.00'], []]) {
       stripe.objects.refundInDashboard(orderId, left.length > 0 ? 1_500 : 500);
       await stripe.webhooks.deliver('swapped');
