@@ -5,6 +5,9 @@ import { isAbsolute, join, normalize } from 'node:path';
 import { fail, root } from './checkout.mjs';
 import groups from './environment.mjs';
 
+/** Libraries read these themselves: they change how PostgreSQL's clients connect, where traces go, and what programs print. */
+const librarySettings = /^(PG[A-Z_]+|OTEL_\w+|DEBUG|FORCE_COLOR|NO_COLOR)$/;
+
 /**
  * Removes the shop's settings from the environment of this process, and so of its children. The reference is generated from the code, so it
  * covers new settings too.
@@ -17,6 +20,10 @@ export const forgetShopSettings = () => {
     // `npm test` passes its own server to each job in TEST_DATABASE_URL, and downloads behind a proxy may need its CA.
     if (!['PATH', 'TEST_DATABASE_URL', 'NODE_EXTRA_CA_CERTS'].includes(name)) delete process.env[name];
   }
+  for (const name of Object.keys(process.env)) if (librarySettings.test(name)) delete process.env[name];
+  // Downloads may need the machine's proxy, but curl would also use it for the servers that the tests start. A `*` only works alone.
+  const direct = [process.env.no_proxy ?? process.env.NO_PROXY, 'localhost,127.0.0.1'].filter(Boolean).join(',');
+  if (!direct.startsWith('*,')) Object.assign(process.env, { no_proxy: direct, NO_PROXY: direct });
 };
 
 /**
