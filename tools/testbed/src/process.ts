@@ -39,10 +39,11 @@ export const mainOf = (name: string): string => {
   return join(realpathSync(found), 'dist/src/main.js');
 };
 
-/** Runs a Node.js program with this environment only, and without a rate limit. */
+/** Runs a Node.js program without a rate limit. Besides `env`, it gets only the machine's PATH, language and time zone. */
 export const startProgram = (file: string, env: Environment, args: readonly string[] = []): Program => {
+  const inherited = Object.entries(process.env).filter(([name]) => /^(PATH|LANG|LANGUAGE|LC_\w+|TZ)$/.test(name));
   const child = spawn(process.execPath, [file, ...args], {
-    env: { PATH: process.env['PATH'] ?? '', RATE_LIMIT_PER_MINUTE: '0', ...env },
+    env: { ...Object.fromEntries(inherited), RATE_LIMIT_PER_MINUTE: '0', ...env },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   guardChild(child);
