@@ -62,11 +62,13 @@ describe('An event that the broker refuses', () => {
 
   it('is tried again after a pause that doubles', async () => {
     await log.sql('update eventing.refused_subjects set attempts = 4, due = now()');
-    const before = Date.now();
+    // The database computes the time of the next attempt, and its clock may differ from that of this process.
+    const readClock = async (): Promise<number> => Number((await log.sql<{ now: Date }>('select now()'))[0]?.now);
+    const before = await readClock();
     await log.relayTo(bus).drain();
     const [event] = await list();
     expect(event).to.include({ attempts: 5 });
-    expect(event?.nextAttemptAt.getTime()).to.be.within(before + 16_000, Date.now() + 16_000);
+    expect(event?.nextAttemptAt.getTime()).to.be.within(before + 16_000, (await readClock()) + 16_000);
     expect(idsOf(bus.published)).not.to.include('a-2');
   });
 
