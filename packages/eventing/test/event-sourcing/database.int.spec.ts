@@ -73,11 +73,18 @@ describe('Database', () => {
     expect(failure).to.include({ code: 'store_unavailable' });
   });
 
-  it('keeps its connection after a failed statement', async () => {
+  it('keeps its connection after a failed statement, also if the server speaks German', async () => {
     const database = await Database.open({ url: testServerUrl(), name: 'postgres', entities: [], migrations: [], poolSize: 1 });
     const backend = () => database.query({ text: 'select pg_backend_pid() as pid' });
     const before = await backend();
-    expect(await database.query({ text: 'select 1 / 0' }).catch((error: unknown) => error)).to.be.instanceOf(Error);
+    // PostgreSQL translates the severity of an error too, but the tests' server has only English.
+    const emit = sinon.stub(pg.Connection.prototype, 'emit').callsFake(function (this: pg.Connection, name, message: unknown) {
+      if (message instanceof pg.DatabaseError) message.severity = 'FEHLER';
+      return emit.wrappedMethod.call(this, name, message);
+    });
+    const failure: unknown = await database.query({ text: 'select 1 / 0' }).catch((error: unknown) => error);
+    emit.restore();
+    expect(failure).to.have.nested.property('cause.severity', 'FEHLER');
     expect(await backend()).to.deep.equal(before);
     await database.close();
   });
