@@ -1,4 +1,5 @@
 import { adviseCommand } from '../core/advice.js';
+import { chainOf, messageOf, sqlStateOf } from '../core/database-client.js';
 import { isError } from '../core/realms.js';
 
 /** An error can pass `explainMissingSchema` twice, and must not be explained again. */
@@ -10,27 +11,28 @@ const explanation = (message: string, options?: ErrorOptions): Error => {
   return error;
 };
 
+const missingByState: Record<string, string> = { '3F000': 'schema', '42P01': 'table', '42883': 'function', '42703': 'column' };
+
 /** Rethrows the error of one of the library's own statements. If PostgreSQL misses a table, function or column, it says what to do. */
 export const explainMissingSchema = (cause: unknown): never => {
   if (isError(cause) && explanations.has(cause)) throw cause;
-  const messages = messagesOf(cause);
-  const [, table] = /relation "(eventing\.\w+)" does not exist/.exec(messages) ?? [];
-  if (table)
+  // The server may speak any language, so the SQLSTATE says what is missing, and only names are read from the message.
+  const missing = missingByState[sqlStateOf(cause)];
+  const message = serverMessageOf(cause);
+  const [table] = /\beventing\.\w+/.exec(message) ?? [];
+  if (missing === 'table' && table)
     throw explanation(
       `The schema eventing does not exist yet, or has lost the table ${table}. Call start() first, or run: ${adviseCommand('migrate')}`,
       { cause },
     );
-  if (
-    /schema "eventing" does not exist|function eventing\.\w+\(.*\) does not exist|column "claim" of relation "timers"/.test(
-      messages,
-    )
-  )
+  const lacksSchemaOrFunction = (missing === 'schema' || missing === 'function') && /\beventing\b/.test(message);
+  const lacksTimerClaim = missing === 'column' && /\bclaim\b/.test(message) && /\btimers\b/.test(message);
+  if (lacksSchemaOrFunction || lacksTimerClaim)
     throw explanation(
       `The schema eventing does not exist yet, or is older than this version needs. Call start() first, or run: ${adviseCommand('migrate')}`,
       { cause },
     );
-  const [column] = /column \S+ (of relation \S+ )?does not exist/.exec(messages) ?? [];
-  throw column ? damaged(column, { cause }) : cause;
+  throw missing === 'column' ? damaged(message, { cause }) : cause;
 };
 
 export const explainFailedMigration = (cause: unknown): never => {
@@ -52,3 +54,6 @@ export const damaged = (what: string, options?: ErrorOptions): Error =>
 
 // Some clients hide the message of PostgreSQL in the cause.
 const messagesOf = (error: unknown): string => (isError(error) ? `${error.message}\n${String(error.cause)}` : '');
+
+/** Prisma 7 replaces some messages with a name of its own, such as TableDoesNotExist. */
+const serverMessageOf = (error: unknown): string => messageOf(chainOf(error).at(-1)?.['originalMessage'] ?? error);

@@ -7,6 +7,7 @@ import { type DatabaseClient, TransactionRequiredError } from '../../src/core/da
 import { createEventing } from '../../src/index.js';
 import { appendToOutbox } from '../../src/outbox/outbox.js';
 import { migrateDatabase } from '../../src/postgres/migrate.js';
+import { explainMissingSchema } from '../../src/postgres/schema-errors.js';
 import { setTimer } from '../../src/queue/timer-changes.js';
 import { Arrivals } from '../../src/testing/in-memory.js';
 import { TcpProxy } from '../../src/testing/tcp-proxy.js';
@@ -131,6 +132,13 @@ export const behavesAsDatabaseClient = <Tx>(
       await service.begin((tx) => publishAfter(tx, 1));
       expect((await server.query('select from eventing.event_log')).rowCount).to.equal(3);
       await server.query('drop schema eventing cascade');
+    });
+
+    it('explains a missing table, schema or column of the library', async () => {
+      const explain = (text: string) => database.query({ text }).catch(explainMissingSchema).catch(String);
+      expect(await explain('select from eventing.event_log')).to.include('has lost the table eventing.event_log.');
+      expect(await explain('select eventing.repair_positions()')).to.include('older than this version needs');
+      expect(await explain('select leader')).to.match(/is damaged: .*column "leader" does not exist/);
     });
 
     it('commits a statement outside a transaction', async () => {
