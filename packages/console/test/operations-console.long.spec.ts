@@ -295,7 +295,8 @@ describe('The operations API', () => {
   });
 
   it('redrives letters in a job, and counts those that fail again', async () => {
-    for (let n = 0; n < 3; n += 1) await park(n);
+    // A job leaves out letters that failed in the millisecond of its start.
+    for (let n = 0; n < 3; n += 1) await park(n, 1 / 24);
     const { status, body } = await system.call('POST', '/dead-letters/redrives', { type: 'order.sent' });
     expect([status, body['total']]).to.deep.equal([202, 3]);
     const readJob = async () =>

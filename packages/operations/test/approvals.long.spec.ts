@@ -103,7 +103,8 @@ describe('Approvals, for an operator', () => {
     await eraseIn(orders, erasure, orderData);
     expect(await typesWithName()).to.deep.equal([]);
     const { data } = await shop.get(orderModule, ReadOrders).history({ orderId: id });
-    expect(data.at(-2)?.data).to.deep.equal({ reason: 'erased' });
+    // The hold and the rejection have the same cause, so either may come first.
+    expect(data.find(({ type }) => type === 'fraud.order-rejected')?.data).to.deep.equal({ reason: 'erased' });
     expect(data.at(-1)?.data).to.include({ reason: 'rejected', detail: 'erased' });
   });
 });
