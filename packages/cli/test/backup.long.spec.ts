@@ -130,7 +130,8 @@ describe('ordermill backup with DATABASE_LAYOUT=shared', () => {
 
     // With separate databases, only PostgreSQL's program connects.
     it('checks the certificate with sslmode=require, as the shop does', async () => {
-      const env = { DATABASE_LAYOUT: '', DATABASE_URL: `${hostUrl}?sslmode=require` };
+      // The messages come from that program, which would translate them.
+      const env = { LC_ALL: 'C', DATABASE_LAYOUT: '', DATABASE_URL: `${hostUrl}?sslmode=require` };
       await expectRefusal(env, 'certificate verify failed');
       await expectRefusal({ ...env, NODE_EXTRA_CA_CERTS: certificate }, 'does not match host name');
     });
