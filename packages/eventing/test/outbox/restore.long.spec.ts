@@ -137,7 +137,7 @@ describe('A database on another PostgreSQL server', () => {
       await until(() => bus.published.length === 61 && tailed.length === 60);
       if (isReplica) await copy.run('pg_ctl', 'promote', '-D', 'data');
       else {
-        const restore = `cp ${first.directory}/data/pg_wal/%f %p`;
+        const restore = `cp "${first.directory}/data/pg_wal/%f" %p`;
         await copy.configure({ restore_command: restore, recovery_target_name: 'before', recovery_target_action: 'promote' });
         await copy.start();
       }
