@@ -21,7 +21,8 @@ export const forgetShopSettings = () => {
     if (!['PATH', 'TEST_DATABASE_URL', 'NODE_EXTRA_CA_CERTS'].includes(name)) delete process.env[name];
   }
   for (const name of Object.keys(process.env)) if (librarySettings.test(name)) delete process.env[name];
-  // Downloads may need the machine's proxy, but curl would also use it for the servers that the tests start. A `*` only works alone.
+  // Downloads may need the machine's proxy, but curl would also use it for the servers that the tests start.
+  // `no_proxy=*` already covers every host, and appending to it would break it.
   const direct = [process.env.no_proxy ?? process.env.NO_PROXY, 'localhost,127.0.0.1'].filter(Boolean).join(',');
   if (!direct.startsWith('*,')) Object.assign(process.env, { no_proxy: direct, NO_PROXY: direct });
 };

@@ -6,7 +6,7 @@ import { fail, root } from '../shared/checkout.mjs';
 import { onInterrupt, run } from '../shared/processes.mjs';
 import { newestNode } from './selection.mjs';
 
-/** The runner stops its servers first. */
+/** After Ctrl-C, the runner needs time to stop its servers. */
 const STOP_MS = 60_000;
 
 /** @type {(major: string) => Promise<string>} */

@@ -27,7 +27,7 @@ interface Running {
   readonly bus: EventBus;
   readonly runtime: ServiceRuntime;
   /** Aborting it ends the library's own statements. */
-  readonly statements: AbortController;
+  readonly statementsAbort: AbortController;
 }
 
 const attachTimeoutMs = 10_000;
@@ -185,10 +185,10 @@ export class Lifecycle<Tx> {
   }
 
   private open(listen: Setup<Tx>['listen'], stopping: AbortSignal): Running {
-    const statements = new AbortController();
-    const database = untilAborted(this.setup.options.database, statements.signal);
-    // The statements of a start learn of a stop at once. If they are blocked, they may hold the connections that the stop itself needs.
-    const signal = AbortSignal.any([stopping, statements.signal]);
+    const statementsAbort = new AbortController();
+    const database = untilAborted(this.setup.options.database, statementsAbort.signal);
+    // During startup, statements get the signal of `stop` without waiting for its timeout, because blocked ones may hold the connections that it needs.
+    const signal = AbortSignal.any([stopping, statementsAbort.signal]);
     setMaxListeners(Infinity, signal);
     const isStarting = (): boolean => this.started === undefined && !stopping.aborted;
     this.statements = { query: (statement) => database.query(isStarting() ? { ...statement, signal } : statement) };
@@ -204,7 +204,7 @@ export class Lifecycle<Tx> {
     });
     this.runtime = runtime;
     this.local = undefined;
-    return { bus, runtime, statements };
+    return { bus, runtime, statementsAbort };
   }
 
   /** From now on, other services of this process wait for this one to start before they publish events that it handles. */
@@ -246,7 +246,7 @@ const waitUntilAttached = async ({ runtime, bus }: Running, signal: AbortSignal)
 
 /** Stops a service in stages. Each deadline gives up on one thing: first on handlers, then on an unresponsive database, then on the broker. */
 const shutDown = async (running: Running, timeoutMs: number, onError: (error: unknown) => void): Promise<void> => {
-  const { runtime, bus, statements } = running;
+  const { runtime, bus, statementsAbort } = running;
   const finish = async (): Promise<void> => {
     await runtime.drain().catch(onError);
     await bus.close();
@@ -261,7 +261,7 @@ const shutDown = async (running: Running, timeoutMs: number, onError: (error: un
       );
   });
   await withDeadline(finished, graceMs.afterAbort, () => undefined);
-  statements.abort(new DatabaseUnavailable('the service has stopped'));
+  statementsAbort.abort(new DatabaseUnavailable('the service has stopped'));
   await withDeadline(finished, graceMs.afterStatements, () => bus.destroy?.());
   await withDeadline(finished, graceMs.afterBroker, () =>
     onError(new Error('stop() could not close the connections to the broker')),

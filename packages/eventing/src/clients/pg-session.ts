@@ -3,7 +3,7 @@ import { isReadOnly, longestStatementMs, noteConnectionState, type Statement } f
 import { endedByHandler, ignore, rolledBack, spoilsConnection, lastStatement, throwUncommitted } from './failures.js';
 
 const rollbackMs = 2_000;
-/** How long a statement may still take once its service has stopped. A quick statement thus keeps its connection. */
+/** How long a statement may still take once its service has stopped. If it ends within this time, it keeps its connection. */
 const afterStopMs = 1_000;
 
 const sessions = new WeakMap<object, PgSession>();
@@ -23,9 +23,9 @@ export class PgSession {
   /** How many transactions have begun with the COMMIT of another since the connection left its pool. */
   chained = 0;
   /** How many transactions the server has committed on this connection. */
-  commits = 0;
+  commitCount = 0;
   /** Whether BEGIN has only set a savepoint, as in a test that runs inside one outer transaction. */
-  private isNested = false;
+  private beganAsSavepoint = false;
   private lastCommand = '';
   private isLent = false;
   private isSpoiled = false;
@@ -43,8 +43,8 @@ export class PgSession {
     this.status = 'I';
     connection.prependListener('commandComplete', ({ text }: { readonly text: string }) => {
       this.lastCommand = text;
-      if (text === 'SAVEPOINT' && this.isWaiting) this.isNested = true;
-      if (text === 'COMMIT') this.commits += 1;
+      if (text === 'SAVEPOINT' && this.isWaiting) this.beganAsSavepoint = true;
+      if (text === 'COMMIT') this.commitCount += 1;
       if (text === 'COMMIT') this.hasCommitted = true;
       if (text === 'ROLLBACK') this.hasRollback = true;
     });
@@ -60,7 +60,7 @@ export class PgSession {
     const session = sessions.get(client) ?? new PgSession(client as Client);
     sessions.set(client, session);
     session.isLent = false;
-    session.isNested = false;
+    session.beganAsSavepoint = false;
     session.isBeginDue = false;
     session.chained = isChained ? session.chained + 1 : 0;
     return session;
@@ -79,7 +79,7 @@ export class PgSession {
     return (this.client as { readonly readyForQuery?: boolean }).readyForQuery === true;
   }
 
-  /** Closes the connection unless `answered` is called in time, so that the pool can open another, or end. `signal` shortens that time. */
+  /** Closes the connection unless `answered` is called in time, so that the pool can open another. Once `signal` aborts, one second remains. */
   expectAnswer(ms: number | undefined, signal?: AbortSignal): void {
     if (signal?.aborted) return this.shortenDeadline();
     this.signal?.removeEventListener('abort', this.shortenDeadline);
@@ -175,14 +175,14 @@ export class PgSession {
       return result;
     } catch (error) {
       const cause = failure ? failure.error : error;
-      await this.recoverAfterClient(cause);
+      await this.recoverAfterClientRollback(cause);
       throw cause;
     }
   }
 
   /** Like `recover`, for a client that sends ROLLBACK itself. If that has undone a nested transaction, another ROLLBACK would end the outer one. */
-  async recoverAfterClient(error: unknown): Promise<void> {
-    const isBackInOuter = this.isNested && this.lastCommand === 'ROLLBACK' && this.status === 'T' && this.isAnswered;
+  async recoverAfterClientRollback(error: unknown): Promise<void> {
+    const isBackInOuter = this.beganAsSavepoint && this.lastCommand === 'ROLLBACK' && this.status === 'T' && this.isAnswered;
     if (isBackInOuter && !this.isWaiting && this.isUsable) noteConnectionState(error, 'working');
     else await this.recover(error);
   }

@@ -99,7 +99,7 @@ class Transaction {
   async run<Result>(work: (tx: EntityManager) => Promise<Result>, signal: AbortSignal | undefined): Promise<Result> {
     const { runner, session } = this;
     const { manager } = runner;
-    const commitsBefore = session.commits;
+    const commitsBefore = session.commitCount;
     transactions.set(manager, this);
     try {
       session.expectAnswer(longestStatementMs, signal);
@@ -112,15 +112,15 @@ class Transaction {
       if (await session.needsLastStatement()) await this.query(lastStatement).catch(throwUncommitted);
       await this.end(() => runner.commitTransaction());
       session.checkCommitted();
-      // A subscriber may have begun a transaction and not ended it. If it did so before the commit, TypeORM has only released a savepoint.
-      const hasCommitted = session.commits > commitsBefore;
+      // An entity subscriber may have begun a transaction and not ended it. If it did so before the commit, TypeORM has only released a savepoint.
+      const hasCommitted = session.commitCount > commitsBefore;
       if (!hasCommitted && runner.isTransactionActive && session.status === 'T')
         throw new CommitRefused('The transaction could not commit, because a nested transaction began during its commit');
       if (hasCommitted && session.status !== 'I') await session.rollBack();
       return result;
     } catch (error) {
       await this.end(() => runner.rollbackTransaction()).catch(ignore);
-      await session.recoverAfterClient(error);
+      await session.recoverAfterClientRollback(error);
       throw error;
     } finally {
       transactions.delete(manager);

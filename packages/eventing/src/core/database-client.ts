@@ -51,7 +51,7 @@ export interface DatabaseClient<Tx = unknown> extends Queryable {
 export interface TransactionOptions {
   /** If true, `work` begins by awaiting a `queryIn`, so you may send BEGIN together with that statement. */
   readonly startsWithQueryIn?: boolean;
-  /** Aborts when the service stops. If BEGIN has no answer yet, you may close the connection. Later, the library calls `abandon`. */
+  /** Aborts when the service stops. You may then close a connection whose BEGIN has no answer. After BEGIN, the library calls `abandon` instead. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -101,7 +101,7 @@ export interface Statement {
   readonly planKey?: string | undefined;
   /** How many milliseconds the library waits for the result. After that, the adapter may close the connection. */
   readonly timeoutMs?: number;
-  /** Aborts when the service stops, and no longer waits for the result. The adapter may then close the connection too. */
+  /** Aborts when the service is stopping. If the result does not arrive soon afterwards, the adapter may close the connection. */
   readonly signal?: AbortSignal;
 }
 

@@ -19,12 +19,12 @@ export const shortenToBytes = (text: string, maxBytes: number): string => {
 };
 
 /**
- * Shortens the message of a stack, and drops its last frames. The message and the frames can each claim half of the limit. `headline` is the
- * error's name and message, which may quote the frames of another error.
+ * Shortens the message of a stack, and drops its last frames. The message and the frames each get half of the limit, plus what the other does not
+ * need. `headline` is the error's name and message, which may quote the frames of another error.
  */
 export const shortenStack = (stack: string, headline: string, maxBytes: number): string => {
-  const known = stack.startsWith(headline) ? headline.length : 0;
-  const message = stack.slice(0, known + stack.slice(known).search(/\n +at |$/));
+  const headlineLength = stack.startsWith(headline) ? headline.length : 0;
+  const message = stack.slice(0, headlineLength + stack.slice(headlineLength).search(/\n +at |$/));
   const frames = stack.slice(message.length);
   const bytesForMessage = Math.max(maxBytes / 2, maxBytes - Buffer.byteLength(frames));
   return truncate(shortenToBytes(message, bytesForMessage) + frames, maxBytes);

@@ -11,13 +11,18 @@ const explanation = (message: string, options?: ErrorOptions): Error => {
   return error;
 };
 
-const missingByState: Record<string, string> = { '3F000': 'schema', '42P01': 'table', '42883': 'function', '42703': 'column' };
+const missingKindBySqlState: Record<string, string> = {
+  '3F000': 'schema',
+  '42P01': 'table',
+  '42883': 'function',
+  '42703': 'column',
+};
 
 /** Rethrows the error of one of the library's own statements. If PostgreSQL misses a table, function or column, it says what to do. */
 export const explainMissingSchema = (cause: unknown): never => {
   if (isError(cause) && explanations.has(cause)) throw cause;
   // The server may speak any language, so the SQLSTATE says what is missing, and only names are read from the message.
-  const missing = missingByState[sqlStateOf(cause)];
+  const missing = missingKindBySqlState[sqlStateOf(cause)];
   const message = serverMessageOf(cause);
   const [table] = /\beventing\.\w+/.exec(message) ?? [];
   if (missing === 'table' && table)
