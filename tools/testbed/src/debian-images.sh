@@ -20,12 +20,16 @@ if ! docker image inspect ordermill-debian >/dev/null 2>&1; then
 fi
 
 cp "$(command -v node)" node
+# A Node from conda-forge loads its libraries from ../lib. The official build has none there.
+mkdir lib
+ldd "$(command -v node)" | sed -n 's|.* => \(.*/bin/\.\./lib/.*\) (0x.*|\1|p' | xargs -r -d '\n' cp -t lib
 cp -rL "$(npm root --global)/npm" npm
 cp /etc/ssl/certs/ca-certificates.crt . # a registry of packages may have a certificate that only this machine knows
 docker build --quiet --tag "${prefix}node:24-slim" --file - . <<'DOCKERFILE'
 FROM ordermill-debian
 COPY ca-certificates.crt /etc/ssl/certs/
 COPY node /usr/local/bin/
+COPY lib /usr/local/lib
 COPY npm /usr/local/lib/node_modules/npm
 RUN for name in npm npx; do ln -s ../lib/node_modules/npm/bin/$name-cli.js /usr/local/bin/$name; done
 ENV NODE_EXTRA_CA_CERTS=/etc/ssl/certs/ca-certificates.crt

@@ -1,3 +1,4 @@
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { v7 as uuid } from 'uuid';
 import { LossChecker } from '../../src/lost-events/loss-checker.js';
@@ -37,9 +38,12 @@ describe('A log that is never deleted', () => {
       [id],
     );
   const handleEvent = async (minutesAgo: number): Promise<string> => {
-    const id = uuid({ msecs: Date.now() - minutesAgo * 60_000 });
+    const msecs = Date.now() - minutesAgo * 60_000;
+    const id = uuid({ msecs });
     await log(id);
     await team.pool.query(`insert into eventing.inbox (source, id, service) values ('/order', $1, 'billing')`, [id]);
+    // A check leaves the events of its own millisecond to the next check.
+    await until(() => Date.now() > msecs);
     return id;
   };
   const restoreEmptyBackup = () => team.pool.query('truncate eventing.event_log restart identity');

@@ -75,8 +75,11 @@ export const deadLettersConformance = (name: string, open: () => Promise<DeadLet
       expect(letters[0]).to.deep.include({ service: 'one', type: 'stock.moved', subject: 'one', tries: 3 });
       expect(letters[0]).to.deep.include({ reason: 'exhausted', error: 'Error: not now', stack: 'Error: not now\n    at here' });
       expect(letters[0]?.id).to.match(/^one\.[\da-f-]{36}$/);
-      expect(letters[0]?.failedAt).to.be.within(before, new Date());
-      expect(letters[0]?.firstFailedAt).to.be.within(before, new Date());
+      // The times may come from the database, whose clock can be finer than ours. Our next tick is later than both.
+      const readAt = Date.now();
+      const after = new Date(await until(Date.now, (now) => now > readAt));
+      expect(letters[0]?.failedAt).to.be.within(before, after);
+      expect(letters[0]?.firstFailedAt).to.be.within(before, after);
       expect(JSON.parse(Buffer.from(letters[0]?.body ?? []).toString())).to.have.property('id', ids[0]);
       expect(await list()).to.deep.equal(letters);
     });
