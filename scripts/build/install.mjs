@@ -61,7 +61,8 @@ const stepFor = (names) => ({ stamp: STAMP, inputs: () => inputsOf(names), outpu
 /** @type {(names: string | undefined) => string} */
 const inputsOf = (names) => {
   const manifests = workspaces().map((workspace) => `${workspace}/package.json`);
-  const machine = `${process.platform} ${process.arch} ${process.versions.modules}`;
+  // The version of Node does not matter, because Yarn runs no install scripts and so compiles nothing.
+  const machine = `${process.platform} ${process.arch}`;
   return fingerprint(['package.json', 'yarn.lock', '.yarnrc.yml', ...manifests], `${machine} ${names ?? 'all'}`);
 };
 

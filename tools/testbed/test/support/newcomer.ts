@@ -1,4 +1,5 @@
 import { execFile } from 'node:child_process';
+import { dirname } from 'node:path';
 import { promisify } from 'node:util';
 import { expect } from 'chai';
 import { repository, until } from '../../src/index.js';
@@ -13,12 +14,12 @@ export const npmSettings = {
   npm_config_yes: 'false',
 };
 
-/** A user's shell has neither the tokens of the tests nor their programs, such as PostgreSQL. */
+/** A user's shell has neither the tokens of the tests nor their programs, such as PostgreSQL. It has the Node that runs the tests. */
 export const env = {
   ...npmSettings,
   PATH: process.env['PATH']
     ?.split(':')
-    .filter((path) => !path.startsWith(repository))
+    .filter((path) => path === dirname(process.execPath) || !path.startsWith(repository))
     .join(':'),
   AUTH_STATIC_TOKENS: undefined,
 };
