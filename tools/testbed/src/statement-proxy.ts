@@ -2,8 +2,8 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 
-/** `cut` resets all connections. With `silence`, one connection stays open and passes nothing more, while the others work. */
-export type StatementFault = 'cut' | 'silence';
+/** `cut` resets all connections, and `cut-one` only that of the statement. With `silence`, one connection stays open and passes nothing more, while the others work. */
+export type StatementFault = 'cut' | 'cut-one' | 'silence';
 
 export interface FaultyStep {
   /** The text of the statement, or `login`. */
@@ -91,6 +91,7 @@ export class StatementProxy {
           this.failedAt = { text, isInTransaction };
           isSilent = true;
           if (this.fault === 'cut') this.cut();
+          if (this.fault === 'cut-one') client.destroy();
           return;
         }
         if (text !== undefined && /^(commit|rollback)/i.test(text)) isInTransaction = false;
@@ -108,7 +109,8 @@ const readMessage = (bytes: Buffer, isLogin: boolean): { readonly length: number
   const length = isLogin ? bytes.readInt32BE(0) : 1 + bytes.readInt32BE(1);
   if (bytes.length < length) return undefined;
   if (isLogin) return { length, text: 'login' };
-  const [first = '', second = ''] = bytes.toString('utf8', 5, length).replaceAll(/\s+/g, ' ').split('\0');
+  const withoutTags = bytes.toString('utf8', 5, length).replaceAll(/\/\* eventing (migration|[\da-f-]{36}) \*\//g, '');
+  const [first = '', second = ''] = withoutTags.replaceAll(/\s+/g, ' ').split('\0');
   const type = bytes.toString('latin1', 0, 1);
   if (type === 'Q') return { length, text: first.trim() };
   return type === 'P' ? { length, text: second.trim() } : { length };

@@ -3,6 +3,8 @@
 import pg from 'pg';
 import { DataSource, type MigrationInterface } from 'typeorm';
 import { codeOf } from '../core/database-client.js';
+import type { MigrationLock } from './migration-lock.js';
+import { runMigrations } from './migration-runner.js';
 import { commonMigrations, type Migration, Owners1764000000024 } from './migrations.js';
 
 /** What migrating needs of a `Database`. */
@@ -30,12 +32,12 @@ export const listOf = (service: string, isShared: boolean, own: readonly Migrati
     : { table: 'migrations', migrations: [...commonMigrations, ...own] };
 
 /** Runs the migrations of `commonList`. They need a data source of their own, because a data source has only one list. */
-export const migrateCommonTables = async ({ options }: DataSource): Promise<void> => {
+export const migrateCommonTables = async ({ options }: DataSource, lock: MigrationLock): Promise<void> => {
   const { table, migrations } = commonList;
   const common = new DataSource({ ...options, entities: [], migrations: [...migrations], migrationsTableName: table });
   await common.initialize();
   try {
-    await common.runMigrations();
+    await runMigrations(common, lock);
   } finally {
     await common.destroy();
   }

@@ -3,6 +3,8 @@
 // So neither the holder of the lock nor those who wait for it may keep a snapshot.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type pg from 'pg';
+import { newTag, terminateBackend } from '../postgres/backends.js';
+import { longestQuery } from './database-errors.js';
 
 export interface MigrationWaitOptions {
   /** Called once if another process is migrating the database, before this one waits for it. */
@@ -13,10 +15,20 @@ export interface MigrationWaitOptions {
   readonly signal?: AbortSignal;
 }
 
+export interface MigrationLock {
+  /** Rejects if the lock's connection was lost. Call it before each migration. */
+  confirm(): Promise<void>;
+  /** Adds a comment to a statement of a migration. Nobody gets the lock while the server runs such a statement, or its transaction. */
+  mark(text: string): string;
+}
+
 // Any constant: all replicas of a service must use the same.
 const migrationLock = 1_868_000_001;
 const retryMs = 100;
 const watchMs = 500;
+
+/** For each pool whose last attempt failed, the tag of that attempt's statements. The server may not know that their connections are gone. */
+const failedTags = new WeakMap<pg.Pool, string>();
 
 /**
  * Runs `work` while `client` holds the lock. The lock belongs to a transaction, because a pooler in transaction mode would hand a session
@@ -25,33 +37,79 @@ const watchMs = 500;
 export const withMigrationLock = async (
   pool: pg.Pool,
   client: pg.PoolClient,
-  { onWait, quietMs = 0, signal }: MigrationWaitOptions,
-  work: () => Promise<unknown>,
+  options: MigrationWaitOptions,
+  work: (lock: MigrationLock) => Promise<unknown>,
 ): Promise<void> => {
+  const tag = failedTags.get(pool) ?? newTag();
+  failedTags.delete(pool);
+  try {
+    await waitForLock(client, tag, options);
+    await holdLock(pool, client, tag, work);
+  } catch (error) {
+    failedTags.set(pool, tag);
+    throw error;
+  }
+};
+
+const waitForLock = async (client: pg.PoolClient, tag: string, options: MigrationWaitOptions): Promise<void> => {
+  const { onWait, quietMs = 0, signal } = options;
   // Many services of one process may wait with the same signal, and Node.js warns about more than ten listeners on it.
   const ownSignal = AbortSignal.any(signal ? [signal] : []);
-  for (let attempt = 0; !(await tryLock(client)); attempt += 1) {
+  for (let attempt = 0; ; attempt += 1) {
+    // This ends the transactions that an earlier attempt left open. A running statement may finish, because ending CREATE INDEX
+    // CONCURRENTLY would leave an invalid index.
+    const { text, values = [] } = terminateBackend({ tag, xid: '0', pid: '0' });
+    await send(client, text, values);
+    if (await tryLock(client, tag)) return;
     if (attempt === Math.ceil(quietMs / retryMs)) onWait?.();
     await sleep(retryMs, undefined, { signal: ownSignal });
   }
-  // If this statement fails, for example for lack of a privilege, the next tick tries again.
-  const watch = setInterval(() => void pool.query(disconnectBlockingWaiters).catch(() => undefined), watchMs);
-  try {
-    await work();
-  } finally {
-    clearInterval(watch);
-  }
-  await client.query('commit');
 };
 
 /** An idle transaction keeps no snapshot if its level is `read committed` and its last statement had no parameters. */
-const tryLock = async (client: pg.PoolClient): Promise<boolean> => {
-  await client.query('begin isolation level read committed; set local idle_in_transaction_session_timeout = 0');
-  // The statement returns a row if it got the lock.
-  const { rowCount } = await client.query(`select where pg_try_advisory_xact_lock(${migrationLock})`);
-  if (rowCount === 0) await client.query('rollback');
+const tryLock = async (client: pg.PoolClient, tag: string): Promise<boolean> => {
+  await send(client, 'begin isolation level read committed; set local idle_in_transaction_session_timeout = 0');
+  // The statement returns a row if it got the lock. The comment of `mark` is in two parts, so that waiters do not find each other.
+  const { rowCount } = await send(
+    client,
+    `${tag} select where pg_try_advisory_xact_lock(${migrationLock}) and not exists (
+       select from pg_stat_activity
+       where datname = current_database() and state in ('active', 'idle in transaction')
+         and strpos(query, '/* eventing ' || 'migration */') > 0)`,
+  );
+  if (rowCount === 0) await send(client, 'rollback');
   return rowCount !== 0;
 };
+
+const holdLock = async (
+  pool: pg.Pool,
+  client: pg.PoolClient,
+  tag: string,
+  work: (lock: MigrationLock) => Promise<unknown>,
+): Promise<void> => {
+  let confirmed: Promise<unknown> = Promise.resolve();
+  // A statement that is only a comment takes no snapshot, not even for a moment. After one failure, every later call rejects.
+  const confirm = async (): Promise<void> => {
+    confirmed = confirmed.then(() => send(client, tag));
+    await confirmed;
+  };
+  const watch = setInterval(() => {
+    // A proxy would close an idle connection. A failure shows in the next `confirm`.
+    void confirm().catch(() => undefined);
+    // If this statement fails, for example for lack of a privilege, the next tick tries again.
+    void pool.query(disconnectBlockingWaiters).catch(() => undefined);
+  }, watchMs);
+  try {
+    await work({ confirm, mark: (text) => `/* eventing migration */ ${tag} ${text}` });
+  } finally {
+    clearInterval(watch);
+  }
+  await confirmed;
+  await send(client, 'commit');
+};
+
+const send = (client: pg.PoolClient, text: string, values: readonly unknown[] = []): Promise<pg.QueryResult> =>
+  client.query({ text, values: [...values], query_timeout: longestQuery } as pg.QueryConfig);
 
 /**
  * Instances of 0.4.0 and earlier wait for the lock inside a statement. If a migration waits for such a statement, this ends its connection.

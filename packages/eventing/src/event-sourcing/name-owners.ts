@@ -1,9 +1,11 @@
 // Services in one database would silently share a table or a stream if they gave it the same name. So `eventing.name_owners` records which
 // service uses each name, and the second service is refused.
 import pg from 'pg';
-import { type DataSource, MigrationExecutor, QueryFailedError, type QueryRunner } from 'typeorm';
+import { QueryFailedError, type QueryRunner } from 'typeorm';
 import { NameConflict } from './database-errors.js';
 import type { MigratedDatabase } from './migration-lists.js';
+import type { MigrationLock } from './migration-lock.js';
+import { runMigrations } from './migration-runner.js';
 
 export type NameKind = 'table' | 'stream category' | 'projection';
 
@@ -39,8 +41,8 @@ export const claimTablesOfEntities = async (database: MigratedDatabase): Promise
   await claimNames(database, 'table', tables);
 };
 
-/** Runs the service's migrations, and records the tables that they create, including those without an entity. Needs the migration lock. */
-export const migrateAndClaimTables = async (database: MigratedDatabase): Promise<void> => {
+/** Runs the service's migrations, and records the tables that they create, including those without an entity. */
+export const migrateAndClaimTables = async (database: MigratedDatabase, lock: MigrationLock): Promise<void> => {
   const home = await readHomeSchema(database);
   const before = await listTables(database, home);
   // Frees the names of tables that no longer exist.
@@ -52,7 +54,7 @@ export const migrateAndClaimTables = async (database: MigratedDatabase): Promise
     if (other) throw new NameConflict(other.kind, other.name, other.service, database.service);
   };
   try {
-    await runMigrations(database.dataSource, refuseDuplicate);
+    await runMigrations(database.dataSource, lock, (runner, client) => watchDuplicates(runner, client, refuseDuplicate));
   } finally {
     // If one migration has failed, the earlier ones are still committed.
     const created = (await listTables(database, home)).filter((name) => !before.includes(name));
@@ -108,12 +110,11 @@ const isMeant = ({ kind, schema, name }: Relation, message: string, statement: s
 };
 
 /** Calls `onDuplicate` with the server's message after each statement that found its table or index existing. If that throws, the migration fails. */
-const runMigrations = async (
-  dataSource: DataSource,
+const watchDuplicates = (
+  runner: QueryRunner,
+  client: pg.PoolClient,
   onDuplicate: (message: string, statement: string) => void,
-): Promise<void> => {
-  const runner = dataSource.createQueryRunner();
-  const client = (await runner.connect()) as pg.PoolClient;
+): (() => void) => {
   const duplicates: string[] = [];
   const noteDuplicate = ({
     code,
@@ -136,12 +137,5 @@ const runMigrations = async (
     }
   };
   client.on('notice', noteDuplicate);
-  try {
-    const executor = new MigrationExecutor(dataSource, runner);
-    executor.transaction = 'each';
-    await executor.executePendingMigrations();
-  } finally {
-    client.off('notice', noteDuplicate);
-    await runner.release();
-  }
+  return () => void client.off('notice', noteDuplicate);
 };

@@ -8,7 +8,8 @@ import { readSearchPath, setSearchPathLocally } from './search-path.js';
 
 /** Statements such as CREATE INDEX CONCURRENTLY, or a procedure that commits, fail with these codes unless they are sent alone. */
 const mustRunAlone = /^(25001|2D000)$/;
-const setsSearchPath = /(?:^|;)\s*set\s+(?:session\s+)?(?:search_path|schema)\b|set_config\(\s*'search_path'[^)]*false\s*\)/i;
+const setsSearchPath =
+  /(?:^|;|\*\/)\s*set\s+(?:session\s+)?(?:search_path|schema)\b|set_config\(\s*'search_path'[^)]*false\s*\)/i;
 
 interface PoolerConfig extends pg.ClientConfig {
   readonly localSettings?: Settings;

@@ -1,9 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { adviseCommand } from '../core/advice.js';
 import { unlessAborted, withDeadline } from '../core/background.js';
-import { type DatabaseClient, readCommitted, withDeadlines } from '../core/database-client.js';
+import { type DatabaseClient, limitIdleTime, readCommitted, withDeadlines } from '../core/database-client.js';
 import { type Backend, cancelBackend, terminateBackend } from './backends.js';
 import { canRestore, findMissing, statementsToRestore } from './schema-damage.js';
-import { explainFailedMigration } from './schema-errors.js';
+import { explainCutMigration, explainFailedMigration } from './schema-errors.js';
 import { createSchema, type Execute, readSchemaVersion, schemaVersions, statementsAfter } from './schema.js';
 
 // Any constant: all processes must use the same.
@@ -38,6 +39,7 @@ const migrateUnlessLocked = async <Tx>(client: DatabaseClient<Tx>, signal = new 
     open = { tx };
     const run: Execute = (statement) => unlessAborted(signal, () => client.queryIn(tx, statement));
     await run(readCommitted);
+    await run(limitIdleTime);
     [backend] = await run<Backend>({
       text: `select pg_current_xact_id()::text as xid, pg_backend_pid()::text as pid, null::text as tag
              where pg_try_advisory_xact_lock(${migrationLock})`,
@@ -49,6 +51,8 @@ const migrateUnlessLocked = async <Tx>(client: DatabaseClient<Tx>, signal = new 
   const ended = Promise.allSettled([transaction]).then(() => (open = undefined));
   try {
     return await unlessAborted(signal, () => transaction);
+  } catch (error) {
+    throw backend ? explainCutMigration('of the schema eventing', adviseCommand('migrate'), error) : error;
   } finally {
     if (signal.aborted && open) await Promise.allSettled([client.abandon?.(open.tx, ended)]);
     if (signal.aborted && backend) await endOnServer(client, backend, ended);

@@ -1,5 +1,5 @@
 import { adviseCommand } from '../core/advice.js';
-import { chainOf, messageOf, sqlStateOf } from '../core/database-client.js';
+import { chainOf, DatabaseUnavailable, isConnectionError, messageOf, sqlStateOf } from '../core/database-client.js';
 import { isError } from '../core/realms.js';
 
 /** An error can pass `explainMissingSchema` twice, and must not be explained again. */
@@ -49,6 +49,22 @@ export const explainFailedMigration = (cause: unknown): never => {
     );
   const [what] = /(relation|column|function) ".*" (already exists|does not exist)/.exec(messagesOf(cause)) ?? [];
   throw what ? damaged(`${what}, which does not fit eventing.schema_versions`, { cause }) : cause;
+};
+
+/** A migration lost its connection, and PostgreSQL gave no reason. */
+export class MigrationCut extends DatabaseUnavailable {}
+
+/** Returns other errors unchanged. `command` says how to migrate without starting. */
+export const explainCutMigration = (name: string, command: string, cause: unknown): unknown => {
+  // A pooler reports a lost server connection with a SQLSTATE of the class 08.
+  const state = sqlStateOf(cause);
+  if (!isConnectionError(cause) || (state !== '' && !state.startsWith('08'))) return cause;
+  return new MigrationCut(
+    `The migration ${name} lost its connection (${messageOf(cause)}). If that happens again while the database answers, ` +
+      `the likely cause is the idle timeout of a proxy or load balancer. ` +
+      `Then use a URL that leads directly to PostgreSQL, and run ${command}`,
+    { cause },
+  );
 };
 
 export const damaged = (what: string, options?: ErrorOptions): Error =>

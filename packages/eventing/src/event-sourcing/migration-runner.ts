@@ -1,0 +1,102 @@
+// Runs TypeORM's migrations so that each takes effect once, although the migration lock can be lost at any moment.
+import pg from 'pg';
+import { type DataSource, type Migration, MigrationExecutor, type QueryRunner } from 'typeorm';
+import { sqlStateOf } from '../core/database-client.js';
+import { explainCutMigration } from '../postgres/schema-errors.js';
+import { unreachable } from './database-errors.js';
+import type { MigrationLock } from './migration-lock.js';
+
+const uniqueViolation = '23505';
+
+/** How a service migrates without starting. */
+export const migrateOption = 'the service with --migrate';
+
+/** Runs each missing migration. `watch` may observe the runner, and returns a function that stops doing so. */
+export const runMigrations = (
+  dataSource: DataSource,
+  lock: MigrationLock,
+  watch?: (runner: QueryRunner, client: pg.PoolClient) => () => void,
+): Promise<void> =>
+  withExecutor(dataSource, lock, async (executor, runner) => {
+    const stopWatching = watch?.(runner, (await runner.connect()) as pg.PoolClient);
+    await executor.executePendingMigrations().finally(stopWatching);
+  });
+
+export const undoLastMigration = (dataSource: DataSource, lock: MigrationLock): Promise<void> =>
+  withExecutor(dataSource, lock, (executor) => executor.undoLastMigration());
+
+const withExecutor = async (
+  dataSource: DataSource,
+  lock: MigrationLock,
+  work: (executor: MigrationExecutor, runner: QueryRunner) => Promise<void>,
+): Promise<void> => {
+  const runner = dataSource.createQueryRunner();
+  const query = runner.query.bind(runner);
+  runner.query = (...[text, ...rest]: Parameters<QueryRunner['query']>) => query(lock.mark(text), ...rest) as Promise<never>;
+  const executor = new GuardedExecutor(runner, lock);
+  try {
+    await work(executor, runner);
+  } catch (error) {
+    // TypeORM releases a runner whose connection has failed.
+    throw runner.isReleased && executor.latest ? explainCutMigration(executor.latest, migrateOption, error) : error;
+  } finally {
+    await runner.release();
+  }
+};
+
+class GuardedExecutor extends MigrationExecutor {
+  /** The name of the migration that began last. */
+  latest: string | undefined;
+
+  constructor(
+    runner: QueryRunner,
+    private readonly lock: MigrationLock,
+  ) {
+    super(runner.dataSource, runner);
+    this.transaction = 'each';
+  }
+
+  protected override getMigrations(): Migration[] {
+    const migrations = super.getMigrations();
+    for (const migration of migrations) {
+      const { instance, name } = migration;
+      if (!instance) continue;
+      migration.instance = {
+        transaction: instance.transaction ?? true,
+        up: (runner) => this.begin(name).then(() => instance.up(runner)),
+        down: (runner) => this.begin(name).then(() => instance.down(runner)),
+      };
+    }
+    return migrations;
+  }
+
+  /**
+   * Adds a unique index to the list, so that a second run of a migration cannot commit, whichever release runs it. The index leaves out
+   * the existing rows, because they may already have a duplicate. Only the list's owner may add it.
+   */
+  protected override async createMigrationsTableIfNotExist(runner: QueryRunner): Promise<void> {
+    await super.createMigrationsTableIfNotExist(runner);
+    const table = pg.escapeIdentifier(this.dataSource.options.migrationsTableName ?? 'migrations');
+    const [unguarded] = (await runner.query(
+      `select (select coalesce(max(id), 0)::text from ${table}) as last from pg_class
+       where oid = $1::regclass and pg_has_role(relowner, 'usage')
+         and not exists (select from pg_index where indrelid = pg_class.oid and indisunique and not indisprimary)`,
+      [table],
+    )) as { last: string }[];
+    if (unguarded) await runner.query(`create unique index on ${table} (name) where id > ${unguarded.last}`);
+  }
+
+  protected override async insertExecutedMigration(runner: QueryRunner, migration: Migration): Promise<void> {
+    await super.insertExecutedMigration(runner, migration).catch((error: unknown) => {
+      if (sqlStateOf(error) !== uniqueViolation) throw error;
+      throw unreachable(
+        new Error(`a connection with the migration lock was lost, and another process ran ${migration.name} first`),
+      );
+    });
+  }
+
+  private async begin(name: string): Promise<void> {
+    await this.lock.confirm();
+    this.latest = name;
+  }
+}
