@@ -61,8 +61,9 @@ export class AttemptRunner {
     delivery.permit = undefined;
     if (mustYieldToSuspects(first)) await this.waitForSuspects(first.task);
     const lacksPermit = limiter && !permit;
+    const hasLapsed = tasks.some(({ task }) => task.message.claimLapsed?.aborted);
     // The wait for suspects has a time limit, so they may still be running.
-    if (this.inFlight.isOver(first.task) || lacksPermit || mustYieldToSuspects(first)) {
+    if (this.inFlight.isOver(first.task) || hasLapsed || lacksPermit || mustYieldToSuspects(first)) {
       permit?.close();
       return { type: 'not-started' };
     }
@@ -170,6 +171,7 @@ export class AttemptRunner {
    */
   private async assessFailure(error: unknown, attempt: Attempt, delivery: Delivery, began: number): Promise<AttemptResult> {
     if (attempt.isCommitted) return { type: 'handled' };
+    if (attempt.lapse) return { type: 'not-started' };
     if (attempt.heldBack) return { type: 'held-back', handlerCalls: attempt.heldBack };
     const isPermanent = permanentReason(error) !== undefined;
     const retryAfter = this.options.pause && !isPermanent ? retryAfterIn(error) : undefined;
@@ -206,9 +208,20 @@ export class AttemptRunner {
         onStart();
       };
     this.attempts.set(attempt, tasks);
+    for (const { task } of tasks) this.watchClaim(task.message);
     timerPriority?.noteAttempt(work.isUrgent === true, numberOf(message) > 1);
     countRunning(1);
     return attempt;
+  }
+
+  /** Tells the attempts of all messages that share this message's claim when it lapses. */
+  private watchClaim({ claimLapsed: signal }: Message): void {
+    if (!signal || this.watched.has(signal)) return;
+    this.watched.add(signal);
+    signal.addEventListener('abort', () => {
+      for (const [attempt, tasks] of this.attempts)
+        if (tasks.some(({ task }) => task.message.claimLapsed === signal)) attempt.noteLapse(signal.reason as Error);
+    });
   }
 
   private end(attempt: Attempt, began: number, error?: unknown): void {

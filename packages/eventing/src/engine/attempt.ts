@@ -42,6 +42,8 @@ export class Attempt {
   begunAt: number | undefined;
   /** Why the handler was abandoned. */
   reason: Error | undefined;
+  /** Set if the claim on an event has lapsed. */
+  lapse: Error | undefined;
   /** The events are recorded as handled, although the handler may still run. */
   isCommitted = false;
   /** The connection still responded after the handler failed, so the failure was not an outage. */
@@ -79,6 +81,7 @@ export class Attempt {
   /** Created on first use, because an AbortController is slow to create and most handlers never read it. */
   get signal(): AbortSignal {
     this.controller ??= new AbortController();
+    if (this.lapse) this.noteLapse(this.lapse);
     if (this.reason) this.controller.abort(this.reason);
     return this.controller.signal;
   }
@@ -107,6 +110,7 @@ export class Attempt {
   /** Throws when no more work of this attempt may begin. */
   check(): void {
     if (this.reason) throw this.reason;
+    if (this.begunAt === undefined && this.lapse) throw this.lapse;
     if (this.begunAt === undefined && this.deadline.signal.aborted) throw stoppingError();
   }
 
@@ -182,6 +186,12 @@ export class Attempt {
   /** Listeners are called before `signal` aborts, so a handler finds its transaction closed by then. */
   onAbandon(listener: (reason: Error) => void): void {
     this.listeners.push(listener);
+  }
+
+  /** A handler that has not read its `signal` cannot be stopped, so it may finish. One that has may return early, which must not count. */
+  noteLapse(reason: Error): void {
+    this.lapse = reason;
+    if (this.controller && this.runningHandlers > 0) this.abandon(reason);
   }
 
   abandon(reason: Error): void {

@@ -229,8 +229,8 @@ export type CronEvent = CloudEvent<Record<string, never>>;
 /** The last argument of an `onBatch` handler. */
 export interface BatchContext {
   /**
-   * Aborted when `timeoutMs` is exceeded, or when `stop` gives up waiting for the handler. Pass it to `fetch` and other calls to
-   * external systems.
+   * Aborted when `timeoutMs` is exceeded, when `stop` gives up waiting for the handler, or when another instance may have taken
+   * over the work. Pass it to `fetch` and other calls to external systems.
    */
   readonly signal: AbortSignal;
 }

@@ -7,7 +7,7 @@ import type { RetryAfter } from './retry-after.js';
 export type AttemptResult =
   | { readonly type: 'handled' }
   | { readonly type: 'partly-handled'; readonly remaining: readonly CloudEvent[] }
-  /** The instance stops, the consumer is paused or suspended, or the messages have waited for too long. */
+  /** The instance stops, the consumer is paused or suspended, the messages have waited for too long, or their claim has lapsed. */
   | { readonly type: 'not-started' }
   /** A pause or the rate limit has prevented this many handler calls. */
   | { readonly type: 'held-back'; readonly handlerCalls: number }

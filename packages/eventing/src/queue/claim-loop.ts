@@ -27,7 +27,7 @@ export interface Source {
   found?(due: number, inMs: number): void;
   /** Claims due work and begins it. Resolves with the milliseconds until more is due, or Infinity. Calls do not overlap. */
   claim(): Promise<number>;
-  /** Extends the claims of its jobs in flight. */
+  /** Extends the claims of its jobs in flight. Two calls may overlap. */
   renew(): Promise<unknown>;
   readonly onError: (error: unknown) => void;
 }
@@ -56,6 +56,8 @@ const thoroughShare = 20;
 const longestThoroughPauseMs = 3_000;
 /** A claim statement is terminated if it hangs for this many times `claimMs`. By default, its process has given up on it by then. */
 const silentAfterClaims = 6;
+/** A renewal does not wait for one that got no answer. But more than two at once would fill the pool while the database is blocked. */
+const maxRenewals = 2;
 
 /** Tells all sources of a service when to claim, and renews their claims. One statement per second finds the due work of all sources. */
 export class ClaimLoop {
@@ -80,12 +82,14 @@ export class ClaimLoop {
 
   /** Adds a source, which claims at once. */
   add(source: Source): void {
-    let renewing: Promise<unknown> | undefined;
+    let renewals = 0;
     const renew = (): void => {
-      renewing ??= source
+      if (renewals === maxRenewals) return;
+      renewals += 1;
+      void source
         .renew()
         .catch(source.onError)
-        .then(() => (renewing = undefined));
+        .then(() => (renewals -= 1));
     };
     this.added += 1;
     // Renewing three times per claim lets a claim survive one failed renewal.

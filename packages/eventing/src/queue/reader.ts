@@ -21,6 +21,7 @@ import type { ClaimLoop, Source } from './claim-loop.js';
 import { storeDeadLetter } from './dead-letters.js';
 import { type FailingStep, noteFailure } from './failing-steps.js';
 import { Gathering } from './gathering.js';
+import { Lease } from './lease.js';
 import { type ClaimResult, type Deferral, JobStore, type JobStoreOptions } from './store.js';
 import { stateOf, withRootCause } from './stored-messages.js';
 import type { Job } from './table.js';
@@ -74,6 +75,7 @@ export class QueueReader implements Source {
   readonly store: JobStore;
   private readonly stopping = new AbortController();
   private readonly jobs = new Set<Job>();
+  private readonly lease: Lease;
   private readonly refused = new RefusedCopies();
   /** The statements that `repeat` is repeating, in the order of their first failure. */
   private readonly failingWrites = new Map<object, FailingStep>();
@@ -89,6 +91,7 @@ export class QueueReader implements Source {
 
   constructor(readonly options: QueueReaderOptions) {
     this.claimMs = options.table.claimMs;
+    this.lease = new Lease(this.claimMs, this.jobs, options.onError);
     this.store = options.createStore?.(options) ?? new JobStore(options);
     setMaxListeners(0, this.stopping.signal);
   }
@@ -170,7 +173,9 @@ export class QueueReader implements Source {
   }
 
   async renew(): Promise<void> {
+    const sentAt = performance.now();
     if (this.jobs.size > 0) await this.store.renew([...this.jobs]);
+    this.lease.renewed(sentAt);
   }
 
   readonly onError = (error: unknown): void => {
@@ -218,6 +223,7 @@ export class QueueReader implements Source {
     runningClaims += 1;
     const limit = Math.max(0, this.room);
     this.useBudget(limit);
+    const sentAt = performance.now();
     let result: ClaimResult;
     try {
       result = await this.store.claim(limit, maxBytes);
@@ -227,6 +233,7 @@ export class QueueReader implements Source {
     }
     const { jobs, nextMs } = result;
     this.useBudget(jobs.length);
+    this.lease.claimed(jobs, sentAt);
     onClaimed?.(result);
     for (const job of jobs) {
       this.jobs.add(job);
