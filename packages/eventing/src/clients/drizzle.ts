@@ -88,6 +88,7 @@ const transactions = new WeakMap<Executor, Transaction>();
 /** Takes the connection itself, because Drizzle never releases one whose BEGIN has failed. */
 const onPool = <Tx extends Database<Tx>>(db: Database<Tx>, pool: Pool): Connecting<Tx> => {
   listenForErrors(pool);
+  releaseAfterFailedBegin(sessionOf(db) as Session & Database<Tx>, pool);
   const withSession = async <Result>(use: (single: Database<Tx>, session: PgSession) => Promise<Result>): Promise<Result> => {
     const client = await pool.connect().catch(throwUnconnected);
     const session = PgSession.take(client);
@@ -113,6 +114,25 @@ const onPool = <Tx extends Database<Tx>>(db: Database<Tx>, pool: Pool): Connecti
         };
         return session.transact((begun) => single.transaction(begun), inTransaction, options?.signal);
       }),
+  };
+};
+
+/** Does the same for your own calls of `db.transaction()`, which reach the `transaction` of its session. */
+const releaseAfterFailedBegin = <Tx extends Database<Tx>>(session: Session & Database<Tx>, pool: Pool): void => {
+  if (watched.has(session)) return;
+  watched.add(session);
+  // oxlint-disable-next-line typescript/unbound-method -- the copies of the session call it, each with its own connection
+  const { transaction } = session;
+  session.transaction = async function <Result>(this: Session, work: (tx: Tx) => Promise<Result>, ...options: never[]) {
+    if (this.client !== pool) return transaction.call(this, work, ...options) as Promise<Result>;
+    const client = await pool.connect();
+    let hasBegun = false;
+    const begun = (tx: Tx): Promise<Result> => {
+      hasBegun = true;
+      return work(tx);
+    };
+    const single = copy(session, { client });
+    return single.transaction(begun, ...options).finally(() => client.release(!hasBegun));
   };
 };
 
@@ -168,7 +188,7 @@ const onPostgresJs = <Tx extends Database<Tx>>(db: Database<Tx>): Connecting<Tx>
 
 /** Open transactions, each with the database or transaction that has begun it. */
 const open = new Map<Executor, Executor>();
-/** Databases and transactions whose `transaction` was replaced. */
+/** Databases, sessions and transactions whose `transaction` was replaced. */
 const watched = new WeakSet<Executor>();
 
 const watch = <Tx extends Database<Tx>>(parent: Database<Tx>): void => {

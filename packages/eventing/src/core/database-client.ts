@@ -147,7 +147,7 @@ export const writeIn = async <Row extends object, Tx>(
  */
 export const readCommitted: Statement = { text: 'set transaction isolation level read committed' };
 
-/** For an operator's transaction. If its connection falls silent, PostgreSQL ends it, because a service may be waiting for its locks. */
+/** For a migration or an operator's transaction. If its connection falls silent, PostgreSQL ends it, because a service may be waiting for its locks. */
 export const limitIdleTime: Statement = { text: `set local idle_in_transaction_session_timeout = '30s'` };
 
 /**
@@ -297,14 +297,17 @@ export const isLocked = (error: unknown): boolean => isOutage(error) && isError(
 // Classes of https://www.postgresql.org/docs/current/errcodes-appendix.html: connection, resources, operator intervention (query_canceled is
 // 57014); then errors of Node.js and Prisma.
 const connectionCodes =
-  /^(08|53|57P|25006)|^E[A-Z]+$|^EAI_|^P(1001|1002|1008|1017|2024|2028)$|^CONNECT(_TIMEOUT|ION_(CLOSED|DESTROYED|ENDED))$/;
+  /^(08|53|57P|25006)|^E[A-Z]+$|^EAI_|^P(1001|1002|1008|1011|1017|2024|2028)$|^CONNECT(_TIMEOUT|ION_(CLOSED|DESTROYED|ENDED))$/;
 const connectionMessages =
   /Query read timeout|Connection terminated|connection timeout|^timeout expired$|timeout exceeded when trying to connect|Client has encountered a connection error|Query runner already released|Timeout acquiring a connection|Can't reach database server|Server has closed the connection|Raw query failed\. Code: `(08|53|57P|25006)/i;
+/** Prisma 7's adapter replaces the errors of a socket with these kinds. At COMMIT, Prisma gives them no code. */
+const connectionKinds = new Set<unknown>(['ConnectionClosed', 'DatabaseNotReachable', 'SocketTimeout', 'TlsConnectionError']);
 
 /** Whether an error comes from a connection that failed. Database clients wrap each other's errors. */
 export const isConnectionError = (error: unknown): boolean => chainOf(error).some(isFromConnection);
 
-const isFromConnection = (error: unknown): boolean => {
+const isFromConnection = (error: Readonly<Record<string, unknown>>): boolean => {
+  if (connectionKinds.has(error['kind'])) return true;
   if (!isError(error)) return false;
   return [codeOf(error), sqlStateOf(error)].some((code) => connectionCodes.test(code)) || connectionMessages.test(error.message);
 };

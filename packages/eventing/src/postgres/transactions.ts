@@ -187,6 +187,9 @@ export class Transactions<Tx> {
     // Whether a statement was still running on the server, and had to be cancelled.
     const wasBusy = mayBeOpenOnServer && (await this.end(transaction, attempt));
     if (attempt.reason) return attempt.reason;
+    // The connection may have been lost at ROLLBACK. Some clients hide that, so only an adapter's word rules it out.
+    const isRollbackInDoubt = phase === 'after' && !mayBeOpenOnServer && connectionStateAfter(error) !== 'working';
+    if (isRollbackInDoubt && transaction.xid !== '0') this.endLost(transaction.backend, attempt);
     // No answer means an outage, unless a statement that the failed handler has left running was holding up the rollback.
     const wasHeldUpByHandler = failure && wasBusy;
     if (silence && !wasHeldUpByHandler) {

@@ -3,6 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { buildPrismaProject, prismaProject } from '@ordermill/testbed';
+import { expect } from 'chai';
+import { isConnectionError } from '../../src/core/database-client.js';
+import { createEmptyDatabase, TcpProxy } from '../../src/testing/index.js';
 import { outlastsPrisma, play, scenarios } from './attempts.js';
 import { behavesAsDatabaseClient } from './behaviour.js';
 import { survivesKills } from './kills.js';
@@ -77,4 +80,20 @@ describe('Prisma client', () => {
 
   for (const [title, scenario] of Object.entries(scenarios)) it(title, () => play(scenario, { Prisma: connect }));
   it('counts and names its own timeout', () => play(outlastsPrisma, { Prisma: connect }));
+
+  it('fails with a known connection error if the connection is reset at COMMIT', async () => {
+    const url = new URL(await createEmptyDatabase());
+    const proxy: TcpProxy = await TcpProxy.listen(Number(url.port), () => ({
+      fromClient: (bytes) => {
+        if (!bytes.includes('COMMIT')) return [bytes];
+        proxy.cut();
+        return [];
+      },
+    }));
+    const service = await connect(Object.assign(url, { port: proxy.port }).href);
+    const failure = await service.database.transaction(() => Promise.resolve()).catch((error: unknown) => error);
+    await service.close();
+    await proxy.close();
+    expect(isConnectionError(failure), String(failure)).to.equal(true);
+  });
 });

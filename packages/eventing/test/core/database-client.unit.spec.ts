@@ -17,6 +17,9 @@ describe('A failed connection to the database', () => {
       failure('write CONNECTION_CLOSED 10.0.0.1:5432', 'CONNECTION_CLOSED'),
       failure(`Invalid \`prisma.$queryRawUnsafe()\` invocation:\nCan't reach database server at \`localhost:5432\``, 'P2010'),
       failure('Raw query failed. Code: `57P01`. Message: `terminating connection`', 'P2010'),
+      ...['ConnectionClosed', 'DatabaseNotReachable', 'SocketTimeout', 'TlsConnectionError'].map(
+        (kind) => new Error(kind, { cause: { kind } }),
+      ),
     ];
     for (const error of lost) {
       expect(isConnectionError(error), error.message).to.equal(true);
@@ -51,6 +54,7 @@ describe('A failed connection to the database', () => {
       failure('canceling statement due to user request', '57014'),
       failure('Raw query failed. Code: `23505`. Message: `duplicate key`', 'P2010'),
       failure('no such customer'),
+      new Error('TableDoesNotExist', { cause: { kind: 'TableDoesNotExist' } }),
     ];
     for (const error of failed) expect(isConnectionError(error), error.message).to.equal(false);
   });
