@@ -71,6 +71,11 @@ export class LogPublisher {
     this.hasOnlyTables = bus === tables;
   }
 
+  /** Whether a publication has failed. */
+  get hasFailed(): boolean {
+    return this.failures.length > 0;
+  }
+
   /**
    * Releases the lease and resolves when the relay stops, when it may not publish, or when the bus has had no connection for 3 seconds.
    * Rejects when a publication fails: the next leader continues at the first unconfirmed event.

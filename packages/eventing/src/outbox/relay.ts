@@ -32,7 +32,7 @@ export interface RelayStatus extends Backlog {
 
 const always = (): Promise<boolean> => Promise.resolve(true);
 
-const milliseconds = { leadRetry: 1_000, poll: 50, drain: leaseMs + 250, stalled: 30_000 };
+const milliseconds = { leadRetry: 1_000, standBack: 2_000, poll: 50, drain: leaseMs + 250, stalled: 30_000 };
 
 /**
  * Publishes the log of one service in order. One process leads: it holds a lease, which another process takes over when it runs out. Only a
@@ -48,6 +48,8 @@ export class Relay {
   private isLeader = false;
   /** Whether publishing under a lease has ended after the relay was asked to stop. */
   private hasFinished = false;
+  /** After a failed publication, this relay leaves the lease to the others for a moment, because their RabbitMQ node may work. */
+  private standsBackUntil = -Infinity;
   private progressAt = Infinity;
   /** The last error since `progressAt`. */
   private lastError: unknown;
@@ -109,7 +111,7 @@ export class Relay {
   private async serve(): Promise<void> {
     const { signal } = this.stopping;
     while (!signal.aborted) {
-      if (!this.options.bus.connected) await pausedFor(milliseconds.poll, signal);
+      if (!this.options.bus.connected || performance.now() < this.standsBackUntil) await pausedFor(milliseconds.poll, signal);
       else if (await this.lead()) return;
       else await pausedFor(milliseconds.leadRetry, signal);
     }
@@ -140,10 +142,12 @@ export class Relay {
     this.isLeader = true;
     this.options.onLead?.();
     let isLost = false;
+    const { signal, timeLeft, onProgress, onError } = this;
+    const publisher = new LogPublisher({ lease, bus, tables, signal, mayPublish, timeLeft, onProgress, onError });
     try {
-      const { signal, timeLeft, onProgress, onError } = this;
-      await new LogPublisher({ lease, bus, tables, signal, mayPublish, timeLeft, onProgress, onError }).run();
+      await publisher.run();
     } catch (error) {
+      if (publisher.hasFailed) this.standsBackUntil = performance.now() + milliseconds.standBack;
       isLost = error instanceof LeaseLost;
       if (!isLost) throw error;
     } finally {

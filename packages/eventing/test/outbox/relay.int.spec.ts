@@ -1,6 +1,7 @@
 import { EventEmitter, once } from 'node:events';
 import { expect } from 'chai';
 import pg from 'pg';
+import { stub } from 'sinon';
 import { Relay } from '../../src/event-sourcing/index.js';
 import { type Accounts, credit, openAccounts } from '../../src/testing/accounts.js';
 import { RecordingBus } from '../support/recording-bus.js';
@@ -147,6 +148,23 @@ describe('Relay', () => {
     relayTo(healthy);
     await healthy.count(1);
     expect(await first.status()).to.include({ isLeader: false });
+  });
+
+  it('leaves the lease to another process for a moment after a publication has failed', async () => {
+    // The clock stands still, so that the moment lasts however slow the other process is.
+    const now = performance.now();
+    const clock = stub(performance, 'now').returns(now);
+    try {
+      const [cut, healthy] = [new RecordingBus(() => Promise.reject(new Error('no confirm'))), new RecordingBus()];
+      await service.accounts.change('a', () => [credit(1)]);
+      relayTo(cut);
+      await cut.count(1);
+      relayTo(healthy, await openReplica());
+      await Promise.race([healthy.count(1), cut.count(2)]);
+      expect(subjects(cut)).to.deep.equal(['a']);
+    } finally {
+      clock.restore();
+    }
   });
 
   for (const leader of ['has just stopped', 'goes on'])

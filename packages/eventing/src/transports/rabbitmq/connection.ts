@@ -85,6 +85,12 @@ export class Connection {
     this.socket?.abort();
   }
 
+  /** Drops the connection without waiting for the broker, and connects to the next URL. */
+  reconnect(reason: Error): void {
+    this.options.onError(reason);
+    this.socket?.abort();
+  }
+
   private async run(): Promise<void> {
     const socket = new AbortController();
     this.socket = socket;

@@ -28,7 +28,7 @@ interface Pending {
 }
 
 export interface PublisherOptions {
-  readonly connection: Pick<Connection, 'blocked' | 'onUnblocked' | 'open'>;
+  readonly connection: Pick<Connection, 'blocked' | 'onUnblocked' | 'open' | 'reconnect'>;
   /** The maximum number of unconfirmed publications. */
   readonly window: number;
   /** Nothing is sent while this is true. Call `pump` afterwards. */
@@ -177,14 +177,18 @@ export class Publisher {
     return reopens;
   }
 
-  /** Replaces the channel when the same publication is unconfirmed at two checks. */
+  /**
+   * Replaces the connection when the same publication is unconfirmed at two checks. A new channel would not help if a partition has cut
+   * the connected node off from its cluster.
+   */
   private watchConfirms(): NodeJS.Timeout {
+    const { connection } = this.options;
+    const reason = `RabbitMQ did not confirm a publication within ${msBetweenChecks / 1_000} seconds. Check the nodes of its cluster`;
     let oldest: Pending | undefined;
     return setInterval(() => {
-      const { blocked } = this.options.connection;
-      if (oldest && !blocked && this.unconfirmed.has(oldest)) this.renew();
+      if (oldest && !connection.blocked && this.unconfirmed.has(oldest)) connection.reconnect(new Error(reason));
       // A blocked connection confirms nothing, so that time does not count.
-      [oldest] = blocked ? [] : this.unconfirmed;
+      [oldest] = connection.blocked ? [] : this.unconfirmed;
     }, msBetweenChecks).unref();
   }
 

@@ -48,6 +48,7 @@ class FakeConfirmChannel extends EventEmitter {
 /** Opens a new fake channel for every call. */
 class FakeConnection implements Pick<PublisherOptions['connection'], 'blocked' | 'open'> {
   readonly channels: FakeConfirmChannel[] = [];
+  reconnects = 0;
   blocked = false;
   private readonly events = new EventEmitter();
 
@@ -61,6 +62,11 @@ class FakeConnection implements Pick<PublisherOptions['connection'], 'blocked' |
   unblock(): void {
     this.blocked = false;
     this.events.emit('unblocked');
+  }
+
+  reconnect(): void {
+    this.reconnects += 1;
+    this.channels.at(-1)?.lose();
   }
 
   open(): ReturnType<PublisherOptions['connection']['open']> {
@@ -167,6 +173,7 @@ describe('Publisher', () => {
     const next = await connection.channel(2);
     expect(await settled(results)).to.equal('-+.');
     expect(channel.closed).to.equal(true);
+    expect(connection.reconnects).to.equal(0);
     expect(next.keys).to.deep.equal(['c']);
   });
 
@@ -221,7 +228,7 @@ describe('Publisher', () => {
     expect(error).to.be.instanceOf(Unroutable);
   });
 
-  it('gives up a confirm that does not arrive, unless the broker blocks', async () => {
+  it('reconnects when a confirm does not arrive, unless the broker blocks', async () => {
     const clock = useFakeTimers({ toFake: ['setInterval', 'clearInterval', 'setTimeout', 'clearTimeout'] });
     try {
       const { connection, publish } = await open(1);
@@ -230,9 +237,11 @@ describe('Publisher', () => {
       connection.blocked = true;
       await clock.tickAsync(300_000);
       expect(await settled(results)).to.equal('..');
+      expect(connection.reconnects).to.equal(0);
       connection.unblock();
       await clock.tickAsync(66_000);
       expect(await settled(results)).to.equal('-.');
+      expect(connection.reconnects).to.equal(1);
       expect((await connection.channel(2)).keys).to.deep.equal(['b']);
     } finally {
       clock.restore();

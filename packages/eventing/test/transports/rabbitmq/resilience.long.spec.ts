@@ -3,12 +3,12 @@ import { type AddressInfo, createServer } from 'node:net';
 import { until } from '@ordermill/testbed';
 import { connect } from 'amqplib';
 import { expect } from 'chai';
-import { stub } from 'sinon';
+import { stub, useFakeTimers } from 'sinon';
 import type { Processor } from '../../../src/event-sourcing/index.js';
 import type { Outcome } from '../../../src/core/ports.js';
 import { Gate, publishSurely, serve, testEvent, testEvents } from '../../../src/testing/conformance/fixtures.js';
 import { Arrivals, untilWaiting, urlThrough, withChannel } from '../../../src/testing/index.js';
-import { rabbitmqBuses } from '../../support/rabbitmq.js';
+import { outcomesOf, rabbitmqBuses } from '../../support/rabbitmq.js';
 
 const failure = { reason: 'exhausted', error: 'Error: no', stack: '', tries: 1 } as const;
 const event = (n = 1) => testEvent('stock.moved', 'one', n);
@@ -112,6 +112,33 @@ describe('RabbitMqEventBus', () => {
     await failedDeliveries.count(2);
     expect(consumer.attached).to.equal(true);
     expect(errors.all.map((error) => String((error as Error).cause))).to.include('Error: Heartbeat timeout');
+  });
+
+  it('connects to the next URL when a confirm does not come, and sends no later event of its subject', async () => {
+    const { node, proxy } = running();
+    const clock = useFakeTimers({ toFake: ['setInterval', 'clearInterval'], shouldClearNativeTimers: true });
+    const random = stub(Math, 'random').returns(0);
+    // Without heartbeats, only the missing confirm shows the fault, as on a node that a partition has cut off.
+    const { bus, errors } = open({ urls: [`${urlThrough(proxy, node)}?heartbeat=0`, node.url] });
+    random.restore();
+    try {
+      await bus.publish(event(1));
+      proxy.mute();
+      const outcomes = outcomesOf(bus, [event(2), event(3)]);
+      await untilWaiting(node.url, names().queue, 2);
+      clock.tick(60_000);
+      expect(errors.all.join()).to.include('did not confirm a publication');
+      expect(await outcomes).to.deep.equal([
+        'Error: RabbitMQ did not confirm the publication',
+        'Error: an earlier publication of the same subject failed',
+      ]);
+    } finally {
+      clock.restore();
+    }
+    proxy.refuse();
+    await bus.publish(event(2)).finally(() => proxy.accept());
+    expect(errors.all.join()).to.not.include('cannot connect');
+    await untilWaiting(node.url, names().queue, 3);
   });
 
   it('closes at once while it connects, and rejects waiting events', async () => {
