@@ -105,6 +105,9 @@ const explain = (error: unknown, address: BrokerAddress): string => {
   return hint ? `${hint} (${message})` : message;
 };
 
+// A load balancer accepts a connection even if it has no working node, and then closes it.
+const mayBeDown = 'if it is behind a load balancer, no node may be up. Otherwise,';
+
 const hints: readonly (readonly [symptom: RegExp, hint: string])[] = [
   [/self.signed|unable to (verify|get)/, 'its certificate is not trusted: name the CA in the URL parameter cacertfile'],
   [
@@ -112,9 +115,10 @@ const hints: readonly (readonly [symptom: RegExp, hint: string])[] = [
     'it needs a client certificate that it trusts: check certfile and keyfile',
   ],
   [/PEM routines|DECODER routines|bad decrypt|key values mismatch/, 'certfile, keyfile or the password of the key is wrong'],
-  [/wrong version number|packet length too long|before secure TLS/, 'check that this port uses TLS, as amqps:// says'],
+  [/wrong version number|packet length too long/, 'check that this port uses TLS, as amqps:// says'],
+  [/before secure TLS/, `${mayBeDown} check that this port uses TLS, as amqps:// says`],
   [
-    /closed abruptly|ECONNRESET|frame/i,
-    'check that this is the port for AMQP, and whether it needs amqps:// or a client certificate',
+    /closed abruptly|ECONNRESET|EPIPE|frame/i,
+    `${mayBeDown} check that this is the port for AMQP, and whether it needs amqps:// or a client certificate`,
   ],
 ];

@@ -8,6 +8,7 @@ import type { Processor } from '../../../src/event-sourcing/index.js';
 import type { Outcome } from '../../../src/core/ports.js';
 import { Gate, publishSurely, serve, testEvent, testEvents } from '../../../src/testing/conformance/fixtures.js';
 import { Arrivals, untilWaiting, urlThrough, withChannel } from '../../../src/testing/index.js';
+import { connectToBroker } from '../../../src/transports/rabbitmq/connect.js';
 import { outcomesOf, rabbitmqBuses } from '../../support/rabbitmq.js';
 
 const failure = { reason: 'exhausted', error: 'Error: no', stack: '', tries: 1 } as const;
@@ -139,6 +140,18 @@ describe('RabbitMqEventBus', () => {
     await bus.publish(event(2)).finally(() => proxy.accept());
     expect(errors.all.join()).to.not.include('cannot connect');
     await untilWaiting(node.url, names().queue, 3);
+  });
+
+  it('suggests that RabbitMQ is down if a balancer closes each connection', async () => {
+    const balancer = createServer((client) => client.resume().end()).listen(0, '127.0.0.1');
+    await once(balancer, 'listening');
+    const { port } = balancer.address() as AddressInfo;
+    const failures = ['amqp', 'amqps'].map((scheme) =>
+      connectToBroker(`${scheme}://127.0.0.1:${port}`, { name: 'test' }).then(() => 'connected', String),
+    );
+    const messages = await Promise.all(failures);
+    balancer.close();
+    for (const message of messages) expect(message).to.include('behind a load balancer');
   });
 
   it('closes at once while it connects, and rejects waiting events', async () => {
