@@ -80,7 +80,7 @@ const readAllDelays = (database: ServiceDatabase): Promise<readonly { readonly c
 const forInProcessBus = (consumer: Consumer): readonly Consumer[] =>
   consumer.stored ? [{ ...consumer, stored: { ...consumer.stored, deadLetters: 0 } }] : [];
 
-/** The retry queue of an earlier delay is listed only while it holds messages. */
+/** The retry queue of an earlier delay is listed only while it may hold messages. */
 const readBroker = async (broker: Broker, consumers: readonly Consumer[]): ReturnType<Broker['queues']> => {
   const retryDelays = new Map<string, readonly number[]>();
   const earlierQueues = new Set<string>();
@@ -95,7 +95,7 @@ const readBroker = async (broker: Broker, consumers: readonly Consumer[]): Retur
     retryDelays,
     consumers.filter(({ stored }) => stored?.needsBrokerQueues).map(({ name }) => name),
   );
-  const isListed = ({ queue, ready }: QueueStatus): boolean => ready > 0 || !earlierQueues.has(queue);
+  const isListed = (status: QueueStatus): boolean => isInUse(status) || !earlierQueues.has(status.queue);
   return new Map([...found].map(([name, queues]) => [name, queues.filter(isListed)]));
 };
 

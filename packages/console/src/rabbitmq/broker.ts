@@ -38,7 +38,7 @@ export class RabbitMqBroker implements Broker {
     const counts = await recount(this.urls, doubtful);
     for (const [queue, count] of counts) this.counted.set(queue, { at: Date.now(), count });
     const confirm = (status: QueueStatus): QueueStatus => {
-      const ready = doubtful.includes(status.queue) ? counts.get(status.queue) : status.ready;
+      const ready = doubtful.includes(status) ? counts.get(status.queue) : status.ready;
       return ready === undefined ? { ...status, unknown: true } : { ...status, ready };
     };
     return new Map([...found].map(([service, queues]) => [service, queues.map(confirm)]));
@@ -94,13 +94,15 @@ export class RabbitMqBroker implements Broker {
     });
   }
 
-  /** The dead-letter queues that look empty, unless that was confirmed just now. */
-  private chooseDoubtful(statuses: readonly QueueStatus[]): readonly string[] {
-    const doubtful: string[] = [];
-    for (const { queue, role, ready, unknown } of statuses) {
-      if (role !== 'dead letters' || unknown || this.recentCountOf(queue) === ready) continue;
+  /** The queues that look empty, unless that was confirmed just now. */
+  private chooseDoubtful(statuses: readonly QueueStatus[]): readonly QueueStatus[] {
+    const doubtful: QueueStatus[] = [];
+    for (const status of statuses) {
+      const { queue, role, ready, consumers, unknown } = status;
+      if (unknown || this.recentCountOf(queue) === ready) continue;
       this.counted.delete(queue);
-      if (ready === 0) doubtful.push(queue);
+      // Only a leader reports consumers. But a consumer of dead letters is another console, which hides them while it reads.
+      if (ready === 0 && (consumers === 0 || role === 'dead letters')) doubtful.push(status);
     }
     return doubtful;
   }

@@ -47,11 +47,11 @@ const describe = (error: unknown): string => (isError(error) ? error.message : S
 
 export const replyCodes = { accessRefused: 403, notFound: 404, resourceLocked: 405, preconditionFailed: 406 };
 
-/** For `catch`: returns undefined when RabbitMQ has answered with this code. */
+/** For `catch`: returns undefined when RabbitMQ has answered with one of these codes. */
 export const unlessReply =
-  (code: number) =>
+  (...codes: readonly number[]) =>
   (error: unknown): undefined => {
-    if (!hasReplyCode(error, code)) throw error;
+    if (!codes.some((code) => hasReplyCode(error, code))) throw error;
   };
 
 /**

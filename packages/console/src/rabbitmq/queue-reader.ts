@@ -3,6 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { closeChannel, RenewableChannel, withDeadline } from '@ordermill/eventing/internal';
 import type { Channel, ChannelModel, ConsumeMessage, Replies } from 'amqplib';
+import type { QueueStatus } from '../queues/broker.js';
 import { busy, lock, replyCodes, unavailable, unlessReply, withConnection } from './connection.js';
 import type { DeliveryLimit, Purpose } from './delivery-limit.js';
 
@@ -85,34 +86,39 @@ export const countsOf = async (model: ChannelModel, queue: string): Promise<Repl
   return counts;
 };
 
+export type NamedQueue = Pick<QueueStatus, 'queue' | 'role'>;
+
 /**
  * Counts queues that look empty, because RabbitMQ also answers 0 for a queue without a leader, and while another console reads it. Leaves out
  * the queues that could not be counted in time.
  */
-export const recount = async (urls: readonly string[], queues: readonly string[]): Promise<ReadonlyMap<string, number>> => {
+export const recount = async (urls: readonly string[], queues: readonly NamedQueue[]): Promise<ReadonlyMap<string, number>> => {
   const counts = new Map<string, number>();
   const deadline = performance.now() + milliseconds.recount;
-  const countTogether = (some: readonly string[]): Promise<unknown> =>
+  const countTogether = (some: readonly NamedQueue[]): Promise<unknown> =>
     withConnection(urls, (model) => {
-      const counting = some.map(async (queue) => counts.set(queue, await countInTurn(model, queue)));
+      const counting = some.map(async (one) => counts.set(one.queue, await countInTurn(model, one)));
       return withDeadline(Promise.all(counting), Math.max(0, deadline - performance.now()), () => undefined);
     });
   // An account may have few connections, so the queues share one. But the failure of one queue can end it, and the others then need their own.
-  const countRest = () => Promise.allSettled(queues.filter((queue) => !counts.has(queue)).map((queue) => countTogether([queue])));
+  const countRest = () => Promise.allSettled(queues.filter(({ queue }) => !counts.has(queue)).map((one) => countTogether([one])));
   if (queues.length > 0) await countTogether(queues).catch(countRest);
   return counts;
 };
 
 /** Asks for a message only if the queue still looks empty, because deliveries count towards a delivery limit. `get` waits for the leader. */
-const countInTurn = async (model: ChannelModel, queue: string): Promise<number> => {
-  const isLocked = await lock(model, `${queue}.operator`);
+const countInTurn = async (model: ChannelModel, { queue, role }: NamedQueue): Promise<number> => {
+  const isReadByConsoles = role === 'dead letters';
+  const isLocked = isReadByConsoles && (await lock(model, `${queue}.operator`));
   const channel = new RenewableChannel(model);
   let count = (await countsOf(model, queue))?.messageCount ?? 0;
-  const first = count === 0 && (await channel.run((open) => open.get(queue)).catch(unlessReply(replyCodes.accessRefused)));
+  // The queue of an ordered consumer refuses `get` as locked. That answer comes from its leader too.
+  const unlessRefused = unlessReply(replyCodes.accessRefused, replyCodes.resourceLocked);
+  const first = count === 0 && (await channel.run((open) => open.get(queue)).catch(unlessRefused));
   if (first) {
     count = first.fields.messageCount + 1;
     await channel.close();
-    await untilReturned(model, queue, count);
+    if (isReadByConsoles) await untilReturned(model, queue, count);
   }
   if (isLocked) await channel.run((open) => open.deleteQueue(`${queue}.operator`));
   await channel.close();

@@ -3,13 +3,14 @@ import { namesOf, queuesOf, RenewableChannel, retryDelaysOf } from '@ordermill/e
 import { DomainError } from '@ordermill/kernel';
 import { replyCodes, unlessReply, withConnection } from './connection.js';
 import { type Difference, differencesOfExchange, differencesOfQueue } from './differences.js';
+import { type NamedQueue, recount } from './queue-reader.js';
 
 export interface TopologyItem {
   readonly kind: 'exchange' | 'queue';
   readonly name: string;
   readonly state: 'ok' | 'create' | 'differs';
   readonly differences: readonly Difference[];
-  /** Of a queue that exists. */
+  /** Of a queue that exists and can be counted. */
   readonly messages?: number;
   readonly consumers?: number;
 }
@@ -23,14 +24,21 @@ export const planTopology = (urls: readonly string[], topology: Topology): Promi
     const { exchange } = namesOf(topology.namespace, '');
     const exists = await channel.run((open) => open.checkExchange(exchange)).catch(unlessMissing);
     const items = [itemOf('exchange', exchange, exists && (await differencesOfExchange(channel, exchange)))];
-    for (const { name, arguments: wanted } of queuesIn(topology)) {
+    const doubtful = new Map<string, NamedQueue>();
+    for (const { name, role, arguments: wanted } of queuesIn(topology)) {
       const counts = await channel.run((open) => open.checkQueue(name)).catch(unlessMissing);
+      // A queue without a leader also reports no messages and no consumers.
+      if (counts?.messageCount === 0 && counts.consumerCount === 0) doubtful.set(name, { queue: name, role });
       items.push({
         ...itemOf('queue', name, counts && (await differencesOfQueue(channel, name, wanted))),
-        ...(counts && { messages: counts.messageCount, consumers: counts.consumerCount }),
+        ...(counts && !doubtful.has(name) && { messages: counts.messageCount, consumers: counts.consumerCount }),
       });
     }
-    return items;
+    const recounted = await recount(urls, [...doubtful.values()]);
+    return items.map((item) => {
+      const messages = recounted.get(item.name);
+      return messages === undefined ? item : { ...item, messages, consumers: 0 };
+    });
   });
 
 /** Creates what is missing and sets the bindings. Queues that differ stay as they are. Resolves with the plan that it followed. */

@@ -4,9 +4,10 @@ import type { Channel } from 'amqplib';
 import { expect } from 'chai';
 import sinon from 'sinon';
 import type { RabbitMqBroker } from '../../src/rabbitmq/broker.js';
+import { applyTopology, planTopology } from '../../src/rabbitmq/topology.js';
 import { administeredQueues } from '../support/administered-queues.js';
 
-describe('Dead-letter queues that look empty', () => {
+describe('Queues that look empty', () => {
   const { node, open, create, accountWith } = administeredQueues();
   const many = Array.from({ length: 20 }, (_, index) => `empty${index}`);
 
@@ -69,5 +70,23 @@ describe('Dead-letter queues that look empty', () => {
     );
     await node().rabbitmqctl('eval', `ra:stop_server(quorum_queues, {'%2F_given.down.dlq', node()}).`);
     expect(await countLetters(open(), ['down', ...many])).to.deep.equal(['unknown', ...many.map(() => 0)]);
+  });
+
+  it('are unknown without a leader if they hold events or retries, also in the plan of the topology', async () => {
+    const services = { cut: [], idle: [], ordered: [] };
+    const topology = { namespace: 'given', services, ordered: ['ordered'], retryDelays: [1_000] };
+    const leaderless = ['given.cut', 'given.cut.retry.1000'];
+    await applyTopology([node().url], topology);
+    const stops = leaderless.map((queue) => `ra:stop_server(quorum_queues, {'%2F_${queue}', node()})`);
+    await node().rabbitmqctl('eval', `${stops.join(', ')}.`);
+
+    const names = Object.keys(services);
+    const found = await open().queues(names, new Map(names.map((name) => [name, [1_000]])));
+    const statuses = [...found.values()].flat();
+    expect(statuses).to.have.length(8);
+    expect(statuses.filter(({ unknown }) => unknown).map(({ queue }) => queue)).to.deep.equal(leaderless);
+    const plan = await planTopology([node().url], topology);
+    const uncounted = plan.filter(({ kind, messages }) => kind === 'queue' && messages === undefined);
+    expect(uncounted.map(({ name }) => name)).to.deep.equal(leaderless);
   });
 });

@@ -1,4 +1,6 @@
 import type { QueueResponse, SystemProblem } from '@ordermill/contracts/library';
+import { readMetrics } from '@ordermill/eventing/internal';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import sinon from 'sinon';
 import { listLostEvents } from '../../src/lost-events/findings.js';
@@ -109,6 +111,16 @@ describe('Queues that the console cannot read', () => {
     await (await makeDeadLetter()).stop();
     await node.rabbitmqctl('eval', `ra:stop_server(quorum_queues, {'%2F_${system.queue}.dlq', node()}).`);
     expect(await listUnknown(system.ops)).to.deep.equal(['dead letters']);
+  });
+
+  it('have no length in the metrics of their consumer while they have no leader', async () => {
+    const readLength = async (): Promise<number | undefined> =>
+      (await readMetrics()).find(({ name, labels }) => name === 'ordermill_queue_messages' && labels['consumer'] === 'mail.send')
+        ?.value;
+    await system.consume();
+    await until(async () => (await readLength()) === 0);
+    await node.rabbitmqctl('eval', `ra:stop_server(quorum_queues, {'%2F_${system.queue}', node()}).`);
+    expect(await readLength()).to.equal(undefined);
   });
 
   it('name their lock and the command that frees it', async () => {

@@ -16,7 +16,7 @@ const timeoutsMs = { queueLength: 1_000, gauge: 1_500, findProblems: 3_000 };
 export class Monitor {
   private readonly missing: MissingConsumers;
   private readonly lastInQueue = new Map<RunningConsumer, number>();
-  private readonly pendingCounts = new Map<RunningConsumer, Promise<number>>();
+  private readonly pendingCounts = new Map<RunningConsumer, Promise<number | null>>();
   // These two are batched, so that the consumers of a service share one statement.
   private readonly countStored = batched((names: readonly string[]) => countWaiting(this.service.log.database, names));
   private readonly readWaitingMs = batched((names: readonly string[]) =>
@@ -122,15 +122,15 @@ export class Monitor {
       if (!createStore) consumer.engine.watchdog.sawBacklog(table.kind, waitingMs?.[table.kind] ?? undefined);
   }
 
-  /** Counts the messages that wait for a slot. Resolves with null when the broker or the database does not answer within a second. */
+  /** Counts the messages that wait for a slot. Resolves with null when the broker or the database cannot tell within a second. */
   private countWaiting(consumer: RunningConsumer): Promise<number | null> {
     const counts = Promise.all([this.countInQueue(consumer), this.countStored(consumer.definition.name)]);
-    const sum = counts.then(([inQueue, stored]) => inQueue + stored);
+    const sum = counts.then(([inQueue, stored]) => (inQueue === null && stored === 0 ? null : (inQueue ?? 0) + stored));
     return withDeadline(sum, timeoutsMs.queueLength, () => null).catch(() => null);
   }
 
   /** During a broker outage, a count waits for the connection and outlasts its callers' deadlines. Later callers share it, so that counts do not pile up. */
-  private countInQueue(consumer: RunningConsumer): Promise<number> {
+  private countInQueue(consumer: RunningConsumer): Promise<number | null> {
     const count =
       this.pendingCounts.get(consumer) ?? this.countAndNoteBacklog(consumer).finally(() => this.pendingCounts.delete(consumer));
     this.pendingCounts.set(consumer, count);
@@ -139,15 +139,18 @@ export class Monitor {
 
   /**
    * Asks the bus for the length of a queue, and tells the watchdog of a backlog. A shrinking queue is no backlog, because another
-   * instance is reading it.
+   * instance is reading it. Resolves with null for a queue with neither messages nor consumers, because RabbitMQ reports the same of
+   * a queue that has no leader.
    */
-  private async countAndNoteBacklog(consumer: RunningConsumer): Promise<number> {
-    const count = (await consumer.bus?.waiting(consumer.definition.name)) ?? 0;
+  private async countAndNoteBacklog(consumer: RunningConsumer): Promise<number | null> {
+    const { bus, definition } = consumer;
+    const queue = await bus?.consumersOf?.(definition.name);
+    const count = queue?.waiting ?? (await bus?.waiting(definition.name)) ?? 0;
     const isBacklog = count > 0 && count >= (this.lastInQueue.get(consumer) ?? 0);
     // 0 reports a backlog of unknown age, and undefined reports none.
     consumer.engine.watchdog.sawBacklog('queue', isBacklog ? 0 : undefined);
     this.lastInQueue.set(consumer, count);
-    return count;
+    return count === 0 && queue?.consumers === 0 ? null : count;
   }
 }
 

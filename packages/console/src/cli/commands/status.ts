@@ -222,11 +222,11 @@ const findSymptoms = (status: ServiceStatus, readings: Readings, programName: st
   if (readings.unavailable.includes(service) && !hasError(readings, service, 'database_unavailable'))
     add('database_unavailable', 'its database cannot be reached.');
   const isMissing = readings.reported.some((problem) => problem.service === service && problem.code === 'queue_missing');
-  if (!isMissing && readings.queues?.some((queue) => queue.service === service && queue.unknown))
-    add(
-      'queue_unknown',
-      `its queues cannot be counted. For the reason, run: ${programName} dead-letters list --consumer ${service}`,
-    );
+  const uncounted = readings.queues?.filter((queue) => queue.service === service && queue.unknown) ?? [];
+  const advice = uncounted.some(({ role }) => role === 'dead letters')
+    ? `For the reason, run: ${programName} dead-letters list --consumer ${service}`
+    : 'Check the nodes of RabbitMQ, because a queue needs a majority of them.';
+  if (!isMissing && uncounted.length > 0) add('queue_unknown', `its queues cannot be counted. ${advice}`);
   if (consumers === 0 && !status.paused && !isCutOff(readings, service))
     add('no_consumer', 'no instance is receiving events. Start the service.');
   if (lagSeconds !== null && lagSeconds >= maxLagSeconds && !isMoving)

@@ -51,6 +51,13 @@ describe('ordermill status', () => {
     ]);
   });
 
+  it('points to RabbitMQ, and not to the dead letters, if only the queue of events could not be counted', async () => {
+    const data = queuesOf('order', [0, 0, 0, 0]).map((queue) => ({ ...queue, unknown: queue.role === 'events' }));
+    answers({ ...well, queues: [200, { data }] });
+    const { stdout } = await api.ordermill(['status']);
+    expect(stdout).to.include('order: its queues cannot be counted. Check the nodes of RabbitMQ').and.not.include('Start the');
+  });
+
   it('takes a backlog that moves for load', async () => {
     answers({ ...well, relay: [200, { data: [{ ...relay('order', 5_000, 42), moving: true }] }] });
     expect(await api.ordermill(['status'])).to.include({ code: 0 });
