@@ -3,6 +3,8 @@ import { isError } from '@ordermill/kernel';
 import pg from 'pg';
 
 const milliseconds = { connect: 10_000, busy: 30_000, afterSilence: 5_000, idle: 30_000, query: 30_000 };
+// After a failover, the old primary may keep its connections and answer with old data. Only a new connection reaches the new primary.
+const maxLifetimeSeconds = 30;
 
 /** The console's few connections to one database. It is patient with a busy pool, and gives up quickly on a server that is known to be silent. */
 export class ConnectionPool {
@@ -17,6 +19,7 @@ export class ConnectionPool {
       max: size,
       connectionTimeoutMillis: milliseconds.connect,
       idleTimeoutMillis: milliseconds.idle,
+      maxLifetimeSeconds,
       query_timeout: milliseconds.query,
       application_name: 'ordermill operations',
       Client: PoolerClient,
