@@ -72,6 +72,10 @@ describe('The tab Vouchers', () => {
     await expect(who).toHaveValue('alan');
     await dialog.getByRole('button', { name: /Alan Turing/, pressed: false }).waitFor();
     await expect(give).toBeDisabled();
+    await dialog.getByText('Choose the customer who gets the voucher').waitFor();
+    await expect(dialog.getByRole('checkbox')).toHaveCount(0);
+    await judge(page, 'shop-voucher-choice');
+    await press(page, 'Use an id that has not ordered yet');
     await dialog.getByRole('checkbox', { name: 'No customer with the id “alan”' }).check();
     await expect(give).toBeEnabled();
     await who.fill('newcomer');

@@ -1,5 +1,5 @@
 // Vouchers that the shop gives to a customer, such as for a late delivery.
-import { Checkbox, Stack } from '@mantine/core';
+import { Anchor, Checkbox, Stack, Text } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
 import type { GrantVoucherBody, OrderResponse, VoucherResponse } from '@ordermill/contracts';
 import { useQuery } from '@tanstack/react-query';
@@ -56,16 +56,20 @@ export const GrantVoucher = ({ order: { userId, currency, customer } }: OrderPro
 export const GrantVoucherToAnyone = ({ suggestCustomer }: { readonly suggestCustomer: () => string }): ReactNode => {
   const [typed, setTyped] = useState('');
   const [isConfirmed, setConfirmed] = useState(false);
+  const [wantsUnknownId, setWantsUnknownId] = useState(false);
   const text = typed.trim();
   const [settledText] = useDebouncedValue(text, 300);
   // While the admin types, nobody is chosen.
   const search = useCustomerSearch(settledText === text ? text : '');
   const chosen = findMeantCustomer(text, search);
   const isUnknown = search.customers !== undefined && !chosen;
+  // The name of a listed customer is rarely meant as an id, and a voucher for such an id would reach nobody.
+  const mustChoose = isUnknown && search.customers.length > 0 && !wantsUnknownId;
   const shopCurrency = useQuery(customerOrdersQuery({ limit: '1' })).data?.data[0]?.currency;
   const changeCustomer = (changed: string): void => {
     setTyped(changed);
     setConfirmed(false);
+    setWantsUnknownId(false);
   };
   return (
     <FormDialog
@@ -102,8 +106,18 @@ export const GrantVoucherToAnyone = ({ suggestCustomer }: { readonly suggestCust
         The customer can use it at once, for one order in its currency; any rest is lost.
         <FieldInput field={customerField} value={typed} error={undefined} onChange={changeCustomer} />
         {text !== '' && <CustomerChoice search={search} chosenId={chosen?.userId} onChoose={changeCustomer} />}
-        {isUnknown && (
+        {mustChoose && (
+          <Text size="sm">
+            Choose the customer who gets the voucher.{' '}
+            <Anchor component="button" type="button" inherit underline="always" onClick={() => setWantsUnknownId(true)}>
+              Use an id that has not ordered yet
+            </Anchor>
+          </Text>
+        )}
+        {isUnknown && !mustChoose && (
           <Checkbox
+            // It replaces the link, which had the focus.
+            autoFocus={wantsUnknownId}
             label={`No customer with the id “${text}” has ordered. Give the voucher to exactly this id anyway.`}
             style={{ overflowWrap: 'anywhere' }}
             checked={isConfirmed}
