@@ -59,5 +59,9 @@ export const maximumAmount = '99999999.99';
 
 export const orderIdParam = uuidParam.meta({ description: 'The id of the order.' });
 
+/** The pattern of `isPseudonym`, which PostgreSQL's `~` reads too. */
+export const pseudonymPattern = '^erased-[0-9a-f-]{36}$';
+const pseudonym = new RegExp(pseudonymPattern);
+
 /** Whether a user id is one that an erasure has put in place of the real one. */
-export const isPseudonym = (id: string): boolean => /^erased-[\da-f-]{36}$/.test(id);
+export const isPseudonym = (id: string): boolean => pseudonym.test(id);

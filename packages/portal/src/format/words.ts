@@ -55,7 +55,7 @@ export const voucherStatuses: Readonly<Record<VoucherStatus, Badge>> = {
   revoked: { text: 'Revoked', tone: 'bad' },
 };
 
-/** Whether this is the pseudonym that an erasure has put in place of a customer's id. */
+/** Whether this is the pseudonym that an erasure has put in place of a customer's id. A test keeps it equal to `isPseudonym`. */
 export const isErased = (userId: string): boolean => /^erased-[\da-f-]{36}$/.test(userId);
 
 export const voucherBadge = ({ status, locked, userId = '' }: Pick<VoucherResponse, 'status' | 'locked' | 'userId'>): Badge => {
@@ -90,7 +90,7 @@ const reasons: Readonly<Record<string, string>> = {
 export const cancelReason = (code: string, isOwn: boolean): string =>
   !isOwn && code === 'cancelled_by_user' ? 'The customer cancelled it.' : (reasons[code] ?? `${sentence(code)}.`);
 
-/** The short number of an order: `#CBF837C7`. */
+/** The short number of an order: `#CBF837C7`. A test keeps it equal to `orderNumberOf`. */
 export const orderName = ({ id }: Pick<OrderResponse, 'id'>): string => `#${id.slice(-8).toUpperCase()}`;
 
 export const orderTitle = (order: Pick<OrderResponse, 'id' | 'description' | 'items'>): string =>

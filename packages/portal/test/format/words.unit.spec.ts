@@ -1,9 +1,20 @@
+import { isPseudonym, orderNumberOf } from '@ordermill/contracts';
 import { expect } from 'chai';
 import { eventDetails, eventTitle } from '../../src/format/events.js';
-import { cancelReason, notCancellable, orderTitle, sentence, voucherBadge } from '../../src/format/words.js';
+import { cancelReason, isErased, notCancellable, orderName, orderTitle, sentence, voucherBadge } from '../../src/format/words.js';
 import { useLanguage } from '../support/language.js';
 
 const id = '01a1fcaa-8b52-7417-a60b-52b7150fb667';
+
+// The portal cannot import these two rules, because the contracts would add zod to what browsers load.
+describe("The portal's copy of a rule of the contracts", () => {
+  it('gives an order the same number', () => expect(orderName({ id })).to.equal(`#${orderNumberOf(id)}`));
+
+  it('recognises the same ids as erased', () => {
+    for (const userId of [`erased-${id}`, `erased-${id}0`, `not-erased-${id}`, `erased-${id.toUpperCase()}`, 'erased-1', id])
+      expect(isErased(userId), userId).to.equal(isPseudonym(userId));
+  });
+});
 
 describe('The badge of a voucher', () => {
   it('does not call the voucher of an erased customer ready', () => {

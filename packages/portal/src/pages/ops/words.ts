@@ -1,4 +1,4 @@
-import { type Badge, sentence } from '../../format/words.js';
+import { type Badge, orderName, sentence } from '../../format/words.js';
 
 /** `event-store` → `Event store`, `shipping.labels` → `Shipping › labels`. */
 export const serviceTitle = (name: string): string => sentence(name).replace('.', ' › ');
@@ -85,4 +85,4 @@ export const journeyAddress = (subject: string): string =>
 
 /** `#CBF837C7`, the short number of an order, or another subject as it is. */
 export const subjectName = (subject: string): string =>
-  /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/.test(subject) ? `#${subject.slice(-8).toUpperCase()}` : subject;
+  /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/.test(subject) ? orderName({ id: subject }) : subject;

@@ -1,4 +1,11 @@
-import { type AllVouchersQuery, cleanVoucherCode, type Page, voucherStatus, type VoucherTotal } from '@ordermill/contracts';
+import {
+  type AllVouchersQuery,
+  cleanVoucherCode,
+  type Page,
+  pseudonymPattern,
+  voucherStatus,
+  type VoucherTotal,
+} from '@ordermill/contracts';
 import { type Database, readPage } from '@ordermill/eventing/event-sourcing';
 import { currencyDecimals } from '@ordermill/kernel';
 import type { VoucherReports } from '../../application/ports/voucher-reports.js';
@@ -67,11 +74,11 @@ interface SumRow {
   readonly amount: string;
 }
 
-// The pattern is that of `isPseudonym`. `like` spares most rows the slower regular expression.
+// `like` spares most rows the slower regular expression.
 const sumsSql = `
   with parts as (
     select currency, count(*) as count, sum(amount) as amount,
-           case when user_id like 'erased-%' and user_id ~ '^erased-[0-9a-f-]{36}$' then 'erased'
+           case when user_id like 'erased-%' and user_id ~ '${pseudonymPattern}' then 'erased'
                 when expires_at <= $1 then 'overdue'
                 when locked then 'locked'
                 else 'usable' end as part
