@@ -32,3 +32,4 @@ export { announce, drainInOrder, type DrainStep, runProcess, serve, startingList
 export { HttpServer } from './server.js';
 export { readStaticFiles, sendFile, staticFile } from './static-files.js';
 export { isLoopback, isSafeUrl } from './urls.js';
+export { formatLogLine, isReadByDeveloper } from './terminal-log.js';

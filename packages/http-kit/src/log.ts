@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { isError } from '@ordermill/kernel';
 import { type Logger, pino, stdTimeFunctions } from 'pino';
+import { formatLogLine, isReadByDeveloper } from './terminal-log.js';
 
 export type { Logger };
 
@@ -13,10 +14,11 @@ export interface RequestState {
   log: Logger;
 }
 
-/** Logs JSON lines to stderr, because programs print their results to stdout. Pass errors as `err`. */
+/** Logs to stderr, because programs print their results to stdout: JSON lines, or short lines if a developer reads them. Pass errors as `err`. */
 export const createLogger = (level: LogLevel, bindings: object = {}): Logger => {
   // If stderr is closed, the process continues and can still stop in order.
-  const destination = pino.destination({ fd: 2, sync: true }).on('error', () => undefined);
+  const stderr = pino.destination({ fd: 2, sync: true }).on('error', () => undefined);
+  const destination = isReadByDeveloper() ? { write: (json: string) => stderr.write(`${formatLogLine(json).line}\n`) } : stderr;
   const serializers = { err: describeError };
   return pino({ level, base: { ...bindings }, timestamp: stdTimeFunctions.isoTime, serializers }, destination);
 };
