@@ -1,6 +1,7 @@
 import { DomainError } from '@ordermill/kernel';
 import { expect } from 'chai';
 import { pino } from 'pino';
+import sinon from 'sinon';
 import { retryWhileUnavailable } from '../../src/service/database.js';
 
 const away = () => new DomainError('unavailable', 'store_unavailable', 'the database cannot be reached');
@@ -16,6 +17,20 @@ describe('Opening a database', () => {
     const work = () => ((tries += 1) < 2 ? Promise.reject(away()) : Promise.resolve('there'));
     expect(await retryWhileUnavailable(work, { log, stopping: running })).to.equal('there');
     expect(lines).to.have.length(1);
+  });
+
+  it('repeats its warning only after a minute', async () => {
+    const now = sinon.stub(performance, 'now');
+    const logged: number[] = [];
+    const times = [0, 59_000, 60_000];
+    const work = () => {
+      logged.push(lines.length);
+      const time = times.shift();
+      now.returns(time ?? 0);
+      return time === undefined ? Promise.resolve() : Promise.reject(away());
+    };
+    await retryWhileUnavailable(work, { log, stopping: running }).finally(() => now.restore());
+    expect(logged).to.deep.equal([0, 1, 1, 2]);
   });
 
   it('fails at once for errors that do not go away', async () => {

@@ -29,6 +29,14 @@ describe('A runner', function () {
     expect(output()).to.not.contain('hunter2').and.to.not.contain('request failed');
   });
 
+  it('says which server it waits for before it migrates, and how to get one', async () => {
+    const { child, exited, says, output } = startProgram('lonely-service.js', env, '--migrate');
+    await says(/waiting for the database/);
+    child.kill('SIGTERM');
+    expect(await exited).to.equal(1);
+    expect(output()).to.contain('runs at 127.0.0.1:1, or set DATABASE_URL').and.to.not.contain('hunter2');
+  });
+
   it('names every bad variable, its module’s too, and exits with 1 before it does anything', async () => {
     const { exited, output } = startProgram('lonely-service.js', { PORT: 'x', SOME_NUMBER: 'y', AUTH_STATIC_TOKENS: 't=u' });
     expect(await exited).to.equal(1);
