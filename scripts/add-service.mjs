@@ -144,5 +144,10 @@ await step(process.execPath, ['scripts/derive/main.mjs']);
 await step('npx', ['oxfmt', 'packages/README.md']);
 await step('npx', [...yarn, 'install', '--no-immutable']);
 await bootstrap();
-// Updates the expected output of the Helm chart.
+console.log("ordermill: running the Helm chart's tests to update their snapshots. They may download PostgreSQL and Helm");
 await step('npx', ['mocha', 'tools/testbed/dist/test/helm/chart.long.spec.js'], { ...process.env, UPDATE_SNAPSHOTS: '1' });
+
+console.log(`ordermill: created packages/${name}-core and packages/${name}-service. The service does nothing yet. Next:
+  1. Add "${name}" to the consumers of an event in packages/contracts/src/events.
+  2. Handle that event in packages/${name}-core/src/adapters/messaging/subscriptions.ts.
+  3. Run npm run dev -- --rabbitmq. For routes and views, see docs/guides/contributing/change-the-shop.md#add-a-service`);
