@@ -27,8 +27,10 @@ if (args[0] === 'start') {
   // The group "local" names the servers of `start:services`. A backup or a restore must not fall back to those servers, and
   // neither must advice from a shop that runs on its embedded database.
   const { DATA_DIR = '' } = environment('defaults', 'embedded');
-  const isEmbeddedRunning = existsSync(join(DATA_DIR || '.data', 'postgres/cluster/postmaster.pid'));
-  const isForEmbedded = args[0] === 'eventing' && (isEmbeddedRunning || Boolean(process.env.DATA_DIR));
+  const isRunningIn = (/** @type {string} */ folder) =>
+    existsSync(join(DATA_DIR || '.data', folder, 'postgres/cluster/postmaster.pid'));
+  const isForRabbitmq = ['eventing', 'topology'].includes(args[0] ?? '') && isRunningIn('rabbitmq');
+  const isForEmbedded = isForRabbitmq || (args[0] === 'eventing' && (isRunningIn('.') || Boolean(process.env.DATA_DIR)));
   const usesLocal = isCheckout && !isForEmbedded && args[0] !== 'backup' && args[0] !== 'restore-queues';
   Object.assign(process.env, environment('defaults', usesLocal ? 'local' : 'embedded'));
   noteUnreadDotEnv();

@@ -1,7 +1,8 @@
+import { text } from 'node:stream/consumers';
 import { bootstrapProduct } from './build/bootstrap.mjs';
 import { importProduct } from './build/product.mjs';
-import { fail, isCheckout } from './shared/checkout.mjs';
-import { onInterrupt, untilHandled } from './shared/processes.mjs';
+import { isCheckout, root } from './shared/checkout.mjs';
+import { onInterrupt, startGroup, untilHandled } from './shared/processes.mjs';
 
 const usage = `Starts the whole system in one process, with a PostgreSQL of its own. With a name, starts only that program, on your
 PostgreSQL and RabbitMQ. In a project of your own, runs the code that you last built there.
@@ -12,7 +13,7 @@ Usage: npm start [-- OPTION]          in a checkout
 
   NAME        a service such as order, or gateway, operations or webhook
   --demo      run a shop with sample orders, in the folder demo inside the data directory
-  --rabbitmq  run each service as a process, on a RabbitMQ of its own, in the folder rabbitmq; only in a checkout
+  --rabbitmq  run each service as a process, on a RabbitMQ of its own; add --without NAME to run one of them by hand
   --migrate   only bring the databases to the newest version
   --revert    only undo the newest migration of that program
 
@@ -26,27 +27,28 @@ const options = process.argv.slice(2);
 const hasName = options.length > 0 && !options[0].startsWith('-');
 const isMigration = options.includes('--migrate') || options.includes('--revert');
 const usesRabbitmq = options.includes('--rabbitmq');
-const hasOtherOptions = options.some((option) => option !== '--demo' && option !== '--rabbitmq');
-if (hasOtherOptions && (usesRabbitmq || (!hasName && options.join(' ') !== '--migrate'))) {
-  const isHelp = options.includes('--help') || options.includes('-h');
+// --rabbitmq checks its other options itself, and runs this file again with --servers-in when its servers have started.
+const hasServers = options.includes('--servers-in');
+const isHelp = options.includes('--help') || options.includes('-h');
+const isPlain = options.join(' ') === '--migrate' || options.every((option) => option === '--demo');
+const isValid = usesRabbitmq ? !isHelp && !isMigration && !hasName : hasServers || hasName || isPlain;
+if (!isValid) {
   console[isHelp ? 'log' : 'error'](usage);
   process.exit(isHelp ? 0 : 1);
 }
 
-if (usesRabbitmq && !isCheckout)
-  fail('--rabbitmq works only in a clone of Ordermill. To use a RabbitMQ of your own, set AMQP_URL instead');
-
 const ignoreInterrupts = onInterrupt(isMigration ? 1 : 0);
-await bootstrapProduct();
+await bootstrapProduct({ quiet: hasServers });
 
 const { findProject, startProject } = await importProduct('cli', 'project');
 const project = findProject();
 
-if (usesRabbitmq) {
-  const { runOnRabbitmq } = await import('./run/rabbitmq.mjs');
-  untilHandled(ignoreInterrupts);
-  await runOnRabbitmq(options.includes('--demo'));
-} else if (project !== undefined) {
+if (usesRabbitmq && isCheckout && !process.env.RABBITMQ_SERVER?.trim()) {
+  const { child } = startGroup(process.execPath, ['scripts/run/find-rabbitmq.mjs'], { cwd: root, stdio: ['ignore', 'pipe', 2] });
+  process.env.RABBITMQ_SERVER = await text(child.stdout);
+}
+
+if (project !== undefined) {
   untilHandled(ignoreInterrupts);
   await startProject(project, options);
 } else if (hasName) {
@@ -56,8 +58,11 @@ if (usesRabbitmq) {
   await runOneService({ services: [] });
 } else {
   const { environment, noteUnreadDotEnv } = await import('./shared/environment.mjs');
-  noteUnreadDotEnv();
-  Object.assign(process.env, environment('defaults', 'embedded'));
+  const { useDefaults } = await importProduct('standalone', 'project/settings');
+  if (!hasServers) noteUnreadDotEnv();
+  useDefaults(environment('defaults', 'embedded'));
+  // --rabbitmq runs the main script again, without the word `start` that the command ordermill needs.
+  if (!process.argv[1].endsWith('dev.mjs')) process.argv[1] = import.meta.filename;
 
   // Loading the libraries takes a moment.
   await importProduct('standalone', 'index');

@@ -45,7 +45,7 @@ export const compileProduct = (only) => withLock(() => compileChanges(only), 'pr
 const compileChanges = async (only) => {
   /** @type {string[]} */
   const errors = [];
-  // `start:services` takes its plan of processes from the testbed, which the package `ordermill` leaves out.
+  // A clone takes the ports of `start:services` and the download of RabbitMQ from the testbed, which the package `ordermill` leaves out.
   const folders = [...productPackages().map((name) => `packages/${name}`), 'tools/testbed'];
   const names = new Set(folders.map((folder) => basename(folder)));
   embedSql();

@@ -9,9 +9,10 @@ const DRAIN_MS = 10_000;
 
 const usage = `Runs the shop as npm start does, and rebuilds and restarts it when a source file or .env-cmdrc changes.
 
-Usage: npm run dev [-- --demo]
+Usage: npm run dev [-- OPTION ...]
 
-  --demo   run a shop with sample orders
+  --demo       run a shop with sample orders
+  --rabbitmq   run each service as a process, on servers that do not restart; add --without NAME to run one service by hand
 
 The data stays between restarts, so an edit of a migration or of the library's SQL functions takes effect only in new databases.
 Types are not checked; npm run build does that.`;
@@ -47,12 +48,15 @@ const startShop = (options) => {
 };
 
 const options = process.argv.slice(2);
-if (options.some((option) => option !== '--demo')) {
+// This import never returns. It starts the servers, and then runs this file again with --servers-in.
+const usesRabbitmq = options.includes('--rabbitmq') || process.env.npm_config_rabbitmq === 'true';
+if (usesRabbitmq && !options.includes('--help')) await import('../start.mjs');
+if (!options.includes('--servers-in') && options.some((option) => option !== '--demo')) {
   if (options.includes('--help')) {
     console.log(usage);
     process.exit(0);
   }
-  console.error(`ordermill: the only option is --demo\n\n${usage}`);
+  console.error(`ordermill: unexpected "${options.join(' ')}"\n\n${usage}`);
   process.exit(1);
 }
 

@@ -1,11 +1,13 @@
 // @ts-check
-// Prints the path of rabbitmq-server, and downloads it if necessary. The download is synchronous, so rabbitmq.mjs runs this file as a child
+// Prints the path of rabbitmq-server, and downloads it if necessary. The download is synchronous, so start.mjs runs this file as a child
 // process and can still react to Ctrl-C.
+import { importProduct } from '../build/product.mjs';
 import { fail } from '../shared/checkout.mjs';
-import { findProgram } from './built.mjs';
 
 try {
-  // A failed download has printed its reason, and the command that installs RabbitMQ.
+  const provide = await importProduct('testbed', 'programs/provide');
+  const { findProgram } = /** @type {typeof import('../../tools/testbed/dist/src/programs/provide.js')} */ (provide);
+  // A failed download has printed its reason.
   process.stdout.write(findProgram('rabbitmq-server') ?? '');
 } catch (error) {
   fail(/** @type {Error} */ (error).message);

@@ -1,8 +1,9 @@
 import { parseArgs } from 'node:util';
 import { bootstrapProduct } from '../build/bootstrap.mjs';
-import { isInterrupted, onInterrupt } from '../shared/processes.mjs';
+import { importProduct } from '../build/product.mjs';
+import { fail } from '../shared/checkout.mjs';
+import { onInterrupt, untilHandled } from '../shared/processes.mjs';
 
-const DRAIN_MS = 10_000;
 const FIRST_PORT = 8001;
 const HIGHEST_FIRST_PORT = 64_000;
 
@@ -20,7 +21,7 @@ Replicas of a service are 10 ports apart. PORT sets the port of the gateway.
 The environment comes from the groups "defaults" and "local" of .env-cmdrc. Your own variables override them.
 DATABASE_URL and AMQP_URL name the PostgreSQL and RabbitMQ servers. Ctrl-C drains and stops all processes.`;
 
-const options = () => {
+const readOptions = () => {
   try {
     const { values } = parseArgs({
       options: {
@@ -33,32 +34,36 @@ const options = () => {
     if (!/^[1-9]\d?$/.test(replicas)) throw new Error(`--replicas must be a number from 1 to 99, not "${replicas}"`);
     if (!/^[1-9]\d{0,4}$/.test(firstPort) || Number(firstPort) > HIGHEST_FIRST_PORT)
       throw new Error(`--first-port must be a port number up to ${HIGHEST_FIRST_PORT}, not "${firstPort}"`);
-    return { help, layout: { replicas: Number(replicas), firstPort: Number(firstPort) } };
+    return { help, replicas: Number(replicas), firstPort: Number(firstPort) };
   } catch (error) {
     console.error(`ordermill: ${error.message}\n\n${usage}`);
     process.exit(1);
   }
 };
 
-const { help, layout } = options();
+const { help, replicas, firstPort } = readOptions();
 if (help) {
   console.log(usage);
   process.exit(0);
 }
 
-onInterrupt(0, { graceMs: DRAIN_MS });
+const ignoreInterrupts = onInterrupt(0);
 await bootstrapProduct();
-const { planServices, startServices } = await import('./service-processes.mjs');
 const { environment, noteUnreadDotEnv } = await import('../shared/environment.mjs');
+const { planProcesses } = await importProduct('testbed', 'plan');
+const { runProcess } = await importProduct('service-kit', 'index');
+const { runProcesses } = await importProduct('standalone', 'processes/run-processes');
 noteUnreadDotEnv();
-const variables = environment('defaults', 'local');
-const { groups, ready, ended } = startServices(await planServices(variables, layout), variables);
-if ((await Promise.race([ended, ready])) === undefined)
-  console.log(`ordermill ready on http://localhost:${variables.PORT.trim()}`);
+Object.assign(process.env, environment('defaults', 'local'));
 
-const { name, outcome } = await ended;
-if (!isInterrupted()) {
-  console.error(`ordermill: ${name} ended unexpectedly (${outcome}); stopping the others`);
-  await Promise.all(groups.map((group) => group.end(DRAIN_MS)));
-  process.exit(1);
-}
+const [host, port, webhookUrl] = ['HOST', 'PORT', 'WEBHOOK_URL'].map((name) => process.env[name]?.trim() ?? '');
+if (!/^[1-9]\d{0,4}$/.test(port) || Number(port) > 65_535) fail(`PORT must be a port number from 1 to 65535, not "${port}"`);
+const planned = planProcesses({
+  replicas,
+  portOf: (service, replica) => firstPort + service + 10 * replica,
+  gateway: { host, port: Number(port) },
+  hasWebhook: Boolean(webhookUrl),
+});
+const processes = planned.map((entry) => ({ ...entry, args: ['--enable-source-maps', entry.program] }));
+untilHandled(ignoreInterrupts);
+await runProcess((stopping) => runProcesses(processes, stopping, 'other ports with PORT and --first-port'));

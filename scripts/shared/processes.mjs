@@ -21,7 +21,7 @@ const signalGroup = (pid, signal) => {
 };
 
 /** Sends SIGTERM to a process group, and SIGKILL to what is left of it after `graceMs`. */
-export const endGroup = async (pid, graceMs) => {
+const endGroup = async (pid, graceMs) => {
   const deadline = Date.now() + graceMs;
   signalGroup(pid, 'SIGTERM');
   while (Date.now() < deadline && signalGroup(pid, 0)) await delay(POLL_MS);
@@ -51,13 +51,6 @@ export const startGroup = (command, args, options = {}) => {
   exited.catch(() => undefined).finally(() => groups.delete(group));
   return group;
 };
-
-/**
- * As `startGroup`, for a command whose output this process reads.
- * @type {(command: string, args: readonly string[], env?: NodeJS.ProcessEnv) =>
- *   Omit<ReturnType<typeof startGroup>, 'child'> & { child: import('node:child_process').ChildProcessWithoutNullStreams }}
- */
-export const startPipedGroup = (command, args, env) => startGroup(command, args, { env, stdio: ['ignore', 'pipe', 'pipe'] });
 
 /**
  * Runs a command and resolves with its exit code or signal. After an interrupt it never resolves: `onInterrupt` ends this process.

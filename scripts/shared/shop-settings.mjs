@@ -17,8 +17,8 @@ export const forgetShopSettings = () => {
   refuseServersInFile();
   const reference = readFileSync(join(root, 'docs/reference/settings.md'), 'utf8');
   for (const [, name = ''] of reference.matchAll(/^\| `([A-Z][A-Z\d_]+)`/gm)) {
-    // `npm test` passes its own server to each job in TEST_DATABASE_URL, and downloads behind a proxy may need its CA.
-    if (!['PATH', 'TEST_DATABASE_URL', 'NODE_EXTRA_CA_CERTS'].includes(name)) delete process.env[name];
+    // `npm test` passes its own servers to each job, and downloads behind a proxy may need its CA.
+    if (!['PATH', 'TEST_DATABASE_URL', 'RABBITMQ_SERVER', 'NODE_EXTRA_CA_CERTS'].includes(name)) delete process.env[name];
   }
   for (const name of Object.keys(process.env)) if (librarySettings.test(name)) delete process.env[name];
   // Downloads may need the machine's proxy, but curl would also use it for the servers that the tests start.

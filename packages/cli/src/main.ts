@@ -1,5 +1,6 @@
 #!/usr/bin/env node
 import { existsSync } from 'node:fs';
+import { findPrivateServers } from './private-servers.js';
 import { findProject, readProjectSettings, startProject } from './project.js';
 
 const runCommand = async (args: readonly string[]): Promise<number> => {
@@ -9,7 +10,9 @@ const runCommand = async (args: readonly string[]): Promise<number> => {
   // The standalone accepts this token unless it is given others, so a development shop needs no settings on either side.
   const defaults = terminal.env['NODE_ENV'] === 'production' ? {} : { AUTH_STATIC_TOKENS: 'thisisanadmintoken=admin:admin' };
   const ofProject = await readSettingsFor(args);
-  return run(args, { ...terminal, env: { ...defaults, ...terminal.env, ...ofProject } });
+  const usesBroker = args.some((word) => /^(?:eventing|restore-queues|topology)$/i.test(word));
+  const servers = usesBroker ? findPrivateServers(terminal.env) : {};
+  return run(args, { ...terminal, env: { ...defaults, ...terminal.env, ...ofProject, ...servers } });
 };
 
 /** The settings in a project's code that the environment leaves unset or empty, for the commands that use the servers. */

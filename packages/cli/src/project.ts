@@ -17,8 +17,8 @@ export const startProject = async (project: string, args: readonly string[]): Pr
   const [first] = args;
   const hasName = first !== undefined && !first.startsWith('-');
   if (args.includes('--demo')) refuse(`--demo would run the built-in shop without the code of the project in ${project}`);
-  if (!hasName && !['', '--migrate', '--revert'].includes(args.join(' ')))
-    refuse(`unexpected "${args.join(' ')}". Usage: ordermill start [NAME] [--migrate | --revert]`);
+  if (!hasName && !args.includes('--rabbitmq') && !['', '--migrate', '--revert'].includes(args.join(' ')))
+    refuse(`unexpected "${args.join(' ')}". Usage: ordermill start [NAME] [--migrate | --revert | --rabbitmq]`);
 
   const name = hasName ? 'run' : 'main';
   const entry = join(project, `dist/src/${name}.js`);

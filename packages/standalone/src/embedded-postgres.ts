@@ -14,8 +14,8 @@ import { removeLeftovers, startServer } from './embedded-postgres/server.js';
 export interface EmbeddedPostgresOptions {
   /** Created if it is missing. Holds the database, its password and its log. */
   readonly dataDir: string;
-  /** Default: a free port. */
-  readonly port?: number;
+  /** Default: a free port. A function is called only when a server that an earlier run has left is gone. */
+  readonly port?: number | (() => Promise<number>);
   /** The directory of `initdb` and `postgres`, to test another version. */
   readonly bin?: string | undefined;
   readonly log?: (line: string) => void;
@@ -63,7 +63,7 @@ export const startEmbeddedPostgres = async ({
 const startIn = async (
   dataDir: string,
   log: (line: string) => void,
-  fixedPort?: number,
+  givenPort: EmbeddedPostgresOptions['port'],
   bin?: string,
 ): Promise<EmbeddedPostgres> => {
   const home = join(dataDir, 'postgres');
@@ -75,7 +75,7 @@ const startIn = async (
   await removeLeftovers(cluster, log);
   const password = await prepareCluster(user, initdb, dataDir, home);
   const options = { program, user, cluster, logFile: join(dataDir, 'postgres.log'), log };
-  const { port, ...server } = await startServer(options, fixedPort === undefined ? undefined : async () => fixedPort);
+  const { port, ...server } = await startServer(options, typeof givenPort === 'number' ? async () => givenPort : givenPort);
   return { url: `postgres://postgres:${password}@127.0.0.1:${port}/postgres`, ...server };
 };
 

@@ -2,5 +2,5 @@
 import { runDemo } from './demo/demo.js';
 import { isAskedForHelp, runStandalone } from './standalone.js';
 
-if (process.argv.includes('--demo') && !isAskedForHelp()) await runDemo();
+if (process.argv.includes('--demo') && !isAskedForHelp() && !process.argv.includes('--rabbitmq')) await runDemo();
 else await runStandalone();

@@ -7,7 +7,7 @@ export { freePort, freePortRange, freePorts, isTaken } from './free-ports.js';
 export { checkKubernetesTools, type Kubernetes, startKubernetes, stopKubernetes } from './kubernetes.js';
 export { databaseOfService, isSharedLayout, layoutSettings, sharedDatabase, urlOfService } from './layout.js';
 export { startPgbouncer } from './pgbouncer.js';
-export { planProcesses, readinessUrl } from './plan.js';
+export { planProcesses } from './plan.js';
 export { buildPrismaProject, prismaProject } from './prisma.js';
 export { type Environment, type Exit, mainOf, type Program, startProgram, stopPrograms } from './process.js';
 export { provideChartImages } from './chart-images.js';

@@ -64,5 +64,3 @@ export const planProcesses = ({ replicas, portOf, hasWebhook, gateway }: SystemL
   const env = { HOST: gateway.host, PORT: String(gateway.port), ...Object.fromEntries(urls) };
   return [...behind, { name: 'gateway', service: 'gateway', program: mainOf('gateway'), host, port: gateway.port, env }];
 };
-
-export const readinessUrl = (entry: PlannedProcess): string => `${urlOf(entry)}/health/ready`;

@@ -5,8 +5,7 @@ import { freePort } from './free-ports.js';
 import { guard } from './guard.js';
 import { describeMissing, findProgram, requireProgram } from './programs/provide.js';
 import { dockerRabbitmq, dockerWorks } from './rabbitmq/docker.js';
-import { startEpmd } from './rabbitmq/epmd.js';
-import { type Broker, environmentFor, localRabbitmq, type PrivateRabbitmq } from './rabbitmq/local.js';
+import { type Broker, loadNodes, localRabbitmq, type PrivateRabbitmq } from './rabbitmq/local.js';
 import { skipBecause } from './skips.js';
 
 export interface ClusterNode extends PrivateRabbitmq {
@@ -79,12 +78,12 @@ export const startCluster = async ({ size = 3 } = {}): Promise<PrivateCluster> =
 const localCluster = async (baseDir: string, size: number) => {
   const server = requireProgram('rabbitmq-server');
   const epmdPort = await freePort();
-  const newNode = async () => {
-    const ports = { amqp: await freePort(), distribution: await freePort(), epmd: epmdPort };
-    return localRabbitmq(server, join(baseDir, String(ports.amqp)), { home: baseDir, ports });
-  };
-  const nodes = [await newNode(), ...(await Promise.all(Array.from({ length: size - 1 }, newNode)))] as const;
-  const epmd = startEpmd(epmdPort, { env: environmentFor(server), pidFile: join(baseDir, 'epmd.pid') });
+  const newNode = (index: number) => localRabbitmq(server, join(baseDir, String(index)), { home: baseDir, epmd: epmdPort });
+  const nodes = [
+    await newNode(0),
+    ...(await Promise.all(Array.from({ length: size - 1 }, (_, index) => newNode(index + 1)))),
+  ] as const;
+  const epmd = (await loadNodes()).startSharedEpmd(server, epmdPort, join(baseDir, 'epmd.pid'));
   const [first, ...others] = nodes;
   const start = async () => {
     await epmd.ready;

@@ -5,8 +5,7 @@ import { freePort } from './free-ports.js';
 import { guard } from './guard.js';
 import { startRabbitmq } from './rabbitmq.js';
 import type { PrivateRabbitmq } from './rabbitmq/local.js';
-
-const load = (path: string): Promise<unknown> => import(new URL(`../../../../${path}`, import.meta.url).href);
+import { loadFromStandalone } from './standalone.js';
 
 /** A PostgreSQL server that can crash and start again on the same port. */
 export interface PrivatePostgres {
@@ -45,8 +44,7 @@ export const startPostgres = async (
   { bin = process.env['TEST_POSTGRES_BIN'], keep = true }: PostgresOptions = {},
 ): Promise<PrivatePostgres> => {
   guard(dataDir, { signal: 'QUIT', keep });
-  // Loaded late, because the tests of the standalone use this package.
-  const { startEmbeddedPostgres } = (await load('packages/standalone/dist/src/embedded-postgres.js')) as Embedded;
+  const { startEmbeddedPostgres } = await loadFromStandalone<Embedded>('embedded-postgres');
   const port = await freePort();
   let running: { readonly crash: () => Promise<void> } | undefined;
   const start = async () => (running = await startEmbeddedPostgres({ dataDir, port, bin }));

@@ -13,6 +13,8 @@ export const addStartCommand = (program: Command): void => {
     .option('--migrate', 'only bring the databases to the newest version')
     .option('--revert', "with a name: only undo that program's newest migration")
     .option('--demo', 'without a name, and not in a project: run a shop with sample orders')
+    .option('--rabbitmq', 'without a name: run each service as a process, on a private RabbitMQ')
+    .option('--without <name>', 'with --rabbitmq: leave out that service, to run it by hand')
     .action(() => {
       throw new CommandFailure(
         process.argv[2] === 'start'

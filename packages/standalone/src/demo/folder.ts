@@ -6,12 +6,18 @@ import { ignoring } from '../embedded-postgres/data-directory.js';
 
 const complete = 'complete\n';
 
+/** The only virtual host on which the demo runs. */
+export const virtualHost = 'ordermill-demo';
+
 /** The data folder of the demo. Its file `samples` says that the databases beside it are a demo, and whether all samples were added. */
 export class DemoFolder {
+  readonly path: string;
   private readonly stateFile: string;
 
-  constructor(readonly path: string) {
-    this.stateFile = join(path, 'samples');
+  /** The sample dead letter waits in the broker if there is one, so each kind of demo has its own samples. */
+  constructor(dataDir: string, { hasBroker }: { readonly hasBroker: boolean }) {
+    this.path = join(dataDir, hasBroker ? 'demo-rabbitmq' : 'demo');
+    this.stateFile = join(this.path, 'samples');
   }
 
   /**
@@ -35,6 +41,11 @@ export class DemoFolder {
     } finally {
       await server.end();
     }
+  }
+
+  /** If not, the next start drops the demo's databases. */
+  async isComplete(): Promise<boolean> {
+    return (await readFile(this.stateFile, 'utf8').catch(ignoring('ENOENT'))) === complete;
   }
 
   markComplete(): Promise<void> {

@@ -1,17 +1,14 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import {
-  cleanEnvironment,
-  type Environment,
-  ExplainedError,
-  listenSettings,
-  readEnvironment,
-  runProcess,
-} from '@ordermill/service-kit';
+import { parseArgs } from 'node:util';
+import { cleanEnvironment, ExplainedError, listenSettings, readEnvironment, runProcess } from '@ordermill/service-kit';
 import { checkOwnServices } from '../own-services.js';
+import { quoteForShell, writeEnvFile } from '../processes/env-file.js';
+import { print } from '../processes/output.js';
+import { keepPort } from '../processes/ports.js';
+import { runProcesses } from '../processes/run-processes.js';
 import { listPrograms } from './run-one-service.js';
-import { developmentTokens, type ProjectOptions, useDefaults } from './settings.js';
+import { appliedDefaults, developmentTokens, type ProjectOptions, useDefaults } from './settings.js';
 
 export interface AllServicesOptions extends ProjectOptions {
   /** The compiled file that calls `runOneService`. */
@@ -24,16 +21,67 @@ export interface AllServicesOptions extends ProjectOptions {
  * For development: runs each service as a process, or only those that the arguments name. When one process ends, it stops the others.
  * Never resolves: the process exits.
  */
-export const runAllServices = ({ services, program, beforeStart }: AllServicesOptions): Promise<never> =>
-  runProcess(async (stopping) => {
-    checkOwnServices(services, 'runAllServices');
-    useDefaults({ PORT: '8000', LOG_LEVEL: 'warn', AUTH_STATIC_TOKENS: developmentTokens });
-    const { ports, urls } = planProcesses(listPrograms(services), process.argv.slice(2), cleanEnvironment(process.env));
-    useDefaults(urls);
-    await beforeStart?.([...ports.keys()]);
-    stopping.throwIfAborted();
-    await supervise(fileURLToPath(program), ports, stopping);
-  });
+export const runAllServices = (options: AllServicesOptions): Promise<never> =>
+  runProcess((stopping) => runServicesUntil(stopping, options));
+
+export const runServicesUntil = async (stopping: AbortSignal, options: AllServicesOptions): Promise<void> => {
+  const { services, program, beforeStart } = options;
+  checkOwnServices(services, 'runAllServices');
+  useDefaults({ PORT: '8000', LOG_LEVEL: 'warn', AUTH_STATIC_TOKENS: developmentTokens });
+  const env = cleanEnvironment(process.env);
+  const programs = listPrograms(services);
+  const { chosen, folder, without } = parseArguments(programs);
+  const privatePorts = folder === undefined ? undefined : await keepPorts(folder, programs, without);
+  const { ports, urls } = planProcesses(programs, chosen, env, privatePorts);
+  useDefaults(urls);
+  await beforeStart?.([...ports.keys()]);
+
+  const { HOST } = readEnvironment(env, listenSettings);
+  const planned = [...ports].map(([name, port]) => ({
+    name,
+    args: ['--enable-source-maps', fileURLToPath(program), name],
+    // With private servers, only the gateway may be open to other machines.
+    host: folder === undefined || name === 'gateway' ? HOST : '127.0.0.1',
+    port: Number(port),
+  }));
+  const started = planned.filter(({ name }) => !without.includes(name));
+  if (folder === undefined) {
+    for (const { name, port } of started) process.stdout.write(`${name} starts on http://localhost:${port}\n`);
+  } else {
+    for (const each of planned) if (!started.includes(each)) explainManualStart(folder, each);
+    print(`starting ${started.map(({ name }) => name).join(', ')}, each as a process`);
+  }
+  await runProcesses(started, stopping);
+};
+
+const explainManualStart = (folder: string, { name, args, port }: { name: string; args: string[]; port: number }): void => {
+  const file = resolve(folder, `${name}.env`);
+  const { DATABASE_URL = '', AMQP_URL = '' } = process.env;
+  // With an empty level, the service uses its usual one, and says when it is ready.
+  writeEnvFile(file, { ...appliedDefaults, LOG_LEVEL: '', DATABASE_URL, AMQP_URL });
+  const command = [`PORT=${port}`, 'node', `--env-file=${file}`, ...args].map(quoteForShell).join(' ');
+  print(`leaves out ${name}. To run it, use this command with any settings that you gave the shop:\n  ${command}`);
+};
+
+/** `--rabbitmq` passes the data folder of its servers as `--servers-in`, and its option `--without`. */
+const parseArguments = (programs: readonly string[]): { chosen: string[]; without: string[]; folder?: string | undefined } => {
+  const args = process.argv.slice(2);
+  if (!args.includes('--servers-in')) return { chosen: args, without: [] };
+  const options = { 'servers-in': { type: 'string' }, without: { type: 'string', multiple: true } } as const;
+  const { 'servers-in': folder, without = [] } = parseArgs({ args, options }).values;
+  const unknown = without.find((name) => !programs.includes(name));
+  if (unknown !== undefined)
+    throw new ExplainedError(`--without: there is no service ${JSON.stringify(unknown)}. Names: ${programs.join(', ')}`);
+  return { chosen: [], without, folder };
+};
+
+/** Only the gateway has a port that the user chose. The others get free ones, so that several shops can run side by side. */
+const keepPorts = async (folder: string, programs: readonly string[], without: string[]): Promise<Map<string, number>> => {
+  const ports = new Map<string, number>();
+  for (const name of programs.filter((each) => each !== 'gateway'))
+    ports.set(name, await keepPort(folder, name, { mayBeRunning: without.includes(name) }));
+  return ports;
+};
 
 interface Plan {
   /** The processes to start, by name. */
@@ -42,8 +90,13 @@ interface Plan {
   readonly urls: Readonly<Record<string, string>>;
 }
 
-/** The programs get consecutive ports from PORT, unless their URL is set. A program has the same port whichever others are chosen. */
-export const planProcesses = (programs: readonly string[], chosen: readonly string[], env: Environment): Plan => {
+/** The programs get consecutive ports from PORT, unless their URL is set or `fixed` has one. A program has the same port whichever others are chosen. */
+export const planProcesses = (
+  programs: readonly string[],
+  chosen: readonly string[],
+  env: NodeJS.ProcessEnv,
+  fixed?: ReadonlyMap<string, number>,
+): Plan => {
   if (chosen.some((name) => !programs.includes(name)))
     throw new ExplainedError(`Pass no arguments to run all services, or some of these names: ${programs.join(', ')}`);
   const names = chosen.length > 0 ? chosen : programs.filter((name) => name !== 'webhook' || env['WEBHOOK_URL']);
@@ -52,7 +105,7 @@ export const planProcesses = (programs: readonly string[], chosen: readonly stri
   const urls: Record<string, string> = {};
   for (const [index, name] of programs.entries()) {
     const isChosen = names.includes(name);
-    const defaultPort = String(PORT + index);
+    const defaultPort = String(fixed?.get(name) ?? PORT + index);
     if (isChosen) ports.set(name, defaultPort);
     // WEBHOOK_URL is not the address of the webhook service, but where that service posts the events.
     if (name === 'gateway' || name === 'webhook') continue;
@@ -68,25 +121,4 @@ export const planProcesses = (programs: readonly string[], chosen: readonly stri
     ports.set(name, port);
   }
   return { ports, urls };
-};
-
-const supervise = async (file: string, ports: Plan['ports'], stopping: AbortSignal): Promise<void> => {
-  const processes = [...ports].map(([name, PORT]) => {
-    process.stdout.write(`${name} starts on http://localhost:${PORT}\n`);
-    const env = { ...process.env, PORT };
-    return { name, child: spawn(process.execPath, ['--enable-source-maps', file, name], { env, stdio: 'inherit' }) };
-  });
-  const exits = processes.map(({ child }) => once(child, 'exit'));
-  try {
-    await Promise.race([...exits, once(stopping, 'abort')]);
-  } finally {
-    for (const { child } of processes) child.kill('SIGTERM');
-    await Promise.allSettled(exits);
-  }
-  // A process that is still loading has no handler for these signals yet.
-  const failed = processes.filter(
-    ({ child }) => child.exitCode !== 0 && child.signalCode !== 'SIGTERM' && child.signalCode !== 'SIGINT',
-  );
-  if (failed.length > 0)
-    throw new ExplainedError(`All services stopped, and ${failed.map(({ name }) => name).join(', ')} failed.`);
 };

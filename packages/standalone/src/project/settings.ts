@@ -7,10 +7,15 @@ export interface ProjectOptions {
 
 export const developmentTokens = 'thisisajwttoken=demo,thisisanadmintoken=admin:admin';
 
+/** The variables that `useDefaults` has set, as opposed to those that the user has. */
+export const appliedDefaults: Record<string, string> = {};
+
 /** Sets the environment variables that are unset or empty. */
 export const useDefaults = (defaults: Readonly<Record<string, string>>): void => {
   for (const [name, value] of Object.entries(defaults)) {
     const given = process.env[name] ?? '';
-    if (given.trim() === '') process.env[name] = value;
+    if (given.trim() !== '') continue;
+    process.env[name] = value;
+    appliedDefaults[name] = value;
   }
 };

@@ -1,7 +1,7 @@
 import { execFile, spawnSync } from 'node:child_process';
 import { promisify } from 'node:util';
 import { freePort } from '../free-ports.js';
-import { answersAmqp, type Broker, SHORT_DEAD_LETTER_TIMEOUT } from './local.js';
+import { type Broker, loadNodes, SHORT_DEAD_LETTER_TIMEOUT } from './local.js';
 
 const IMAGE = 'rabbitmq:4.3';
 const START_TIMEOUT_MS = 120_000;
@@ -24,7 +24,7 @@ export const dockerRabbitmq = async (): Promise<Broker> => {
       if (created) await docker('start', name);
       else await docker('run', '--detach', '--name', name, ...publish, ...settings, IMAGE);
       created = true;
-      const outcome = await answersAmqp(port, START_TIMEOUT_MS);
+      const outcome = await (await loadNodes()).answersAmqp(port, START_TIMEOUT_MS);
       if (outcome !== 'ready') throw new Error(`RabbitMQ in Docker did not start (${outcome})`);
     },
     stop: async () => void (await docker('stop', name)),

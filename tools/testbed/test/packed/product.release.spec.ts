@@ -4,6 +4,7 @@ import { expect } from 'chai';
 import {
   freePort,
   isTaken,
+  requireProgram,
   repository as root,
   ShellCommand,
   skipWithoutRabbitmq,
@@ -67,8 +68,16 @@ describe('Ordermill without a checkout', function () {
           .and.not.include('exec');
       });
 
-      it('says that --rabbitmq needs a clone', async () => {
-        await start('start --rabbitmq').printed('--rabbitmq works only in a clone');
+      it('runs on the RabbitMQ that RABBITMQ_SERVER names', async () => {
+        const otherPort = await freePort();
+        const settings = { PORT: String(otherPort), RABBITMQ_SERVER: requireProgram('rabbitmq-server') };
+        const started = new ShellCommand('exec npx ordermill start --rabbitmq', { cwd: project, env: { ...env, ...settings } });
+        try {
+          await started.printed('ordermill ready');
+          await deliverOrder(`http://localhost:${otherPort}`);
+        } finally {
+          await started.end('SIGTERM');
+        }
       });
 
       it('leaves out the code for tests', async () => {

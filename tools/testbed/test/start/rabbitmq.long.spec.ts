@@ -1,9 +1,18 @@
 import { existsSync, readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs';
-import { mkdir, rename, rm } from 'node:fs/promises';
+import { rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { eventually, freePort, programOrSkip, stopPrograms, temporaryDirectory } from '../../src/index.js';
-import { startShopBroker } from '../../src/rabbitmq/shop-broker.js';
+import {
+  eventually,
+  freePort,
+  programOrSkip,
+  repository,
+  ShellCommand,
+  startProgram,
+  stopPrograms,
+  temporaryDirectory,
+  until,
+} from '../../src/index.js';
 import { deliverOrder } from '../support/newcomer.js';
 import { listDescendants, listSurvivors, type Shop, startCommand, startShop } from './rabbitmq-shop.js';
 
@@ -43,7 +52,7 @@ describe('npm start -- --rabbitmq', function () {
     await deliverOrder(shop.url);
     const commands = listDescendants(shop.program).map(({ command }) => command);
     for (const name of ['order', 'payment', 'voucher', 'event-store'])
-      expect(commands.filter((command) => command.includes(`/${name}-service/`))).to.have.length(1);
+      expect(commands.filter((command) => command.endsWith(`service-program.js ${name}`))).to.have.length(1);
   });
 
   it("shows the exchange and the queues in RabbitMQ's pages, but not to guest", async () => {
@@ -54,9 +63,17 @@ describe('npm start -- --rabbitmq', function () {
     expect(asGuest.status).to.equal(401);
   });
 
+  it('is found by the commands that use the servers', async () => {
+    const status = startProgram(join(repository, 'scripts/ordermill.mjs'), env, ['eventing', 'status']);
+    expect(await status.exited, status.stderr()).to.equal(0);
+    expect(status.stdout()).to.contain('ordermill_voucher |');
+    const plan = startProgram(join(repository, 'scripts/ordermill.mjs'), env, ['topology', 'plan']);
+    expect(await plan.exited, plan.stderr()).to.equal(0);
+  });
+
   it('keeps its data in one folder, and its secrets from other users', () => {
     expect(readdirSync(env.DATA_DIR)).to.deep.equal(['rabbitmq']);
-    for (const path of ['.', 'password', 'rabbitmq.conf', '.erlang.cookie'])
+    for (const path of ['.', '../servers.env', 'password', 'rabbitmq.conf', '.erlang.cookie'])
       expect(statSync(join(env.DATA_DIR, 'rabbitmq/broker', path)).mode & 0o077, path).to.equal(0);
   });
 
@@ -78,6 +95,43 @@ describe('npm start -- --rabbitmq', function () {
     expect(shop.program.stderr()).not.to.contain('unexpectedly');
   });
 
+  it('keeps its addresses at the next start, and gives one voucher when the service that it left out is started by hand', async () => {
+    const readUrls = () => readFileSync(join(env.DATA_DIR, 'rabbitmq/servers.env'), 'utf8');
+    const earlier = readUrls();
+    shop = await startShop(env, '--without', 'voucher');
+    expect(readUrls())
+      .to.equal(earlier)
+      .and.to.match(/^DATABASE_URL=postgres:.*\nAMQP_URL=amqp:.*\n$/);
+
+    const headers = { Authorization: 'Bearer thisisajwttoken', 'Content-Type': 'application/json' };
+    const body = '{"amount":"207.00","description":"test"}';
+    const { id } = (await (await fetch(`${shop.url}/api/orders`, { method: 'POST', headers, body })).json()) as { id: string };
+    const get = async (path: string) => (await fetch(shop.url + path, { headers })).text();
+    await until(
+      () => get(`/api/orders/${id}`),
+      (order) => order.includes('"status":"delivered"'),
+    );
+
+    const byHand = new ShellCommand(await shop.program.says(/^ {2}(PORT=.* voucher)$/m), { cwd: directory });
+    try {
+      const vouchers = await until(
+        () => get('/api/vouchers'),
+        (list) => list.includes(id),
+      );
+      expect(vouchers.split(id)).to.have.length(2);
+    } finally {
+      await byHand.end('SIGTERM');
+    }
+  });
+
+  it('ends when RabbitMQ dies, says so last, and leaves no process', async () => {
+    const processes = listDescendants(shop.program);
+    process.kill(processes.find(({ command }) => command.includes('beam.smp'))?.pid ?? expect.fail('no broker'), 'SIGKILL');
+    expect(await shop.program.exited).to.equal(1);
+    expect(shop.program.stderr()).to.match(/RabbitMQ ended unexpectedly.*\n$/);
+    await eventually(() => expect(listSurvivors(processes)).to.deep.equal([]));
+  });
+
   it('refuses data that was moved, whose queues would never become ready', async () => {
     const moved = join(directory, 'moved');
     await rename(env.DATA_DIR, moved);
@@ -85,12 +139,8 @@ describe('npm start -- --rabbitmq', function () {
   });
 
   for (const name of ["Ada's shop", 'Документы'])
-    it(`refuses the folder ${name}, in which RabbitMQ would hang or crash`, async () => {
-      const folder = join(directory, name);
-      await mkdir(folder);
-      const options = { server: 'unused', directory: folder, virtualHost: '/', startsEmpty: false, adopt: () => expect.fail() };
-      expect(await startShopBroker(options).catch(String)).to.contain('Set DATA_DIR');
-    });
+    it(`refuses the folder ${name}, in which RabbitMQ would hang or crash`, () =>
+      expectRefusal({ DATA_DIR: join(directory, name) }, 'Set DATA_DIR'));
 });
 
 /** As `/proc/net/tcp` writes them. */

@@ -67,7 +67,7 @@ describe('npm start -- --rabbitmq, in rarer cases,', function () {
     const { program } = await startShop(env);
     const processes = listDescendants(program);
     process.kill(
-      processes.find(({ command }) => command.includes('/voucher-service/'))?.pid ?? expect.fail('no service'),
+      processes.find(({ command }) => command.endsWith('service-program.js voucher'))?.pid ?? expect.fail('no service'),
       'SIGKILL',
     );
     expect(await program.exited).to.equal(1);

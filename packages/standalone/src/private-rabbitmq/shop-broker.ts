@@ -1,10 +1,11 @@
-// The broker of `npm start -- --rabbitmq`. Unlike the brokers of tests, it keeps its data, and has management pages and a password.
+// The broker of `--rabbitmq`. Unlike the brokers of tests, it keeps its data, and has management pages and a password.
 import type { ChildProcess } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { preferPort } from '../free-ports.js';
-import { localRabbitmq } from './local.js';
+import { ExplainedError } from '@ordermill/service-kit';
+import { keepPort } from '../processes/ports.js';
+import { createNode } from './node.js';
 
 const user = 'ordermill';
 const USUAL_MANAGEMENT_PORT = 15_672;
@@ -27,7 +28,9 @@ export const startShopBroker = async (options: ShopBrokerOptions): Promise<{ url
   const directory = realpathSync(options.directory);
   // With an apostrophe RabbitMQ 3.10 hangs, and with a letter beyond Latin-1 it crashes.
   if (/'|[^ -ÿ]/.test(directory))
-    throw new Error(`RabbitMQ cannot run in ${directory}. Set DATA_DIR to a path without apostrophes or letters beyond Latin-1`);
+    throw new ExplainedError(
+      `RabbitMQ cannot run in ${directory}. Set DATA_DIR to a path without apostrophes or letters beyond Latin-1`,
+    );
   const passwordFile = join(directory, 'password');
   const completeFile = join(directory, 'complete');
   // An interrupted first start can leave data that RabbitMQ cannot open. No service has used that data.
@@ -37,18 +40,21 @@ export const startShopBroker = async (options: ShopBrokerOptions): Promise<{ url
     writeFileSync(passwordFile, randomBytes(16).toString('hex'), { mode: 0o600, flush: true });
   } else refuseMovedData(readFileSync(completeFile, 'utf8'), directory);
   const password = readFileSync(passwordFile, 'utf8').trim();
-  const port = await preferPort(USUAL_MANAGEMENT_PORT);
+  const port = await keepPort(dirname(directory), 'rabbitmq');
+  const pagesPort = await keepPort(dirname(directory), 'rabbitmq-pages', { usual: USUAL_MANAGEMENT_PORT });
   const config = [
     `default_user = ${user}`,
     `default_pass = ${password}`,
     'management.tcp.ip = 127.0.0.1',
-    `management.tcp.port = ${port}`,
+    `management.tcp.port = ${pagesPort}`,
   ];
-  const profile = { name: 'ordermill@localhost', plugins: ['rabbitmq_management'], config, erlangArguments: '', adopt };
-  const broker = await localRabbitmq(server, directory, { profile });
+  // Settings for another RabbitMQ could replace this one's data, password or addresses.
+  for (const name of Object.keys(process.env)) if (name.startsWith('RABBITMQ_')) delete process.env[name];
+  const profile = { name: 'ordermill@localhost', plugins: ['rabbitmq_management'], config, erlangArguments: '' };
+  const broker = await createNode(server, directory, { ...profile, port, adopt });
   await broker.start();
 
-  const pages = `http://127.0.0.1:${port}`;
+  const pages = `http://127.0.0.1:${pagesPort}`;
   const headers = { authorization: `Basic ${btoa(`${user}:${password}`)}`, 'content-type': 'application/json' };
   const put = async (path: string, body = {}): Promise<void> => {
     const answer = await fetch(`${pages}/api/${path}`, { method: 'PUT', headers, body: JSON.stringify(body) });
@@ -58,7 +64,7 @@ export const startShopBroker = async (options: ShopBrokerOptions): Promise<{ url
   await put(`vhosts/${host}`);
   await put(`permissions/${host}/${user}`, { configure: '.*', write: '.*', read: '.*' });
   writeFileSync(completeFile, directory, { flush: true });
-  const url = `amqp://${user}:${password}@127.0.0.1:${broker.port}/${host}`;
+  const url = `amqp://${user}:${password}@127.0.0.1:${port}/${host}`;
   return { url, pages, login: `user ${user}, password ${password}` };
 };
 
@@ -66,5 +72,5 @@ export const startShopBroker = async (options: ShopBrokerOptions): Promise<{ url
 const refuseMovedData = (origin: string, directory: string): void => {
   if (origin === '' || origin === directory) return;
   const advice = `Move that folder back, or delete ${dirname(directory)} with its orders to start afresh`;
-  throw new Error(`RabbitMQ's queues work only in ${dirname(origin)}, where they were created. ${advice}`);
+  throw new ExplainedError(`RabbitMQ's queues work only in ${dirname(origin)}, where they were created. ${advice}`);
 };

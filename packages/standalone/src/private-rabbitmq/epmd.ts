@@ -1,8 +1,8 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { rmSync, writeFileSync } from 'node:fs';
-import { connect } from 'node:net';
-import { until } from '../wait.js';
+import { setTimeout as delay } from 'node:timers/promises';
+import { answers } from '../processes/ports.js';
 
 export interface Epmd {
   readonly ready: Promise<void>;
@@ -17,17 +17,7 @@ interface EpmdOptions {
   readonly adopt?: ((leader: ChildProcess) => void) | undefined;
 }
 
-const listens = async (port: number): Promise<boolean> => {
-  const socket = connect({ host: '127.0.0.1', port });
-  try {
-    await once(socket, 'connect');
-    return true;
-  } catch {
-    return false;
-  } finally {
-    socket.destroy();
-  }
-};
+const NAMES_REQUEST = Buffer.from('\0\x01n', 'latin1');
 
 /**
  * Starts epmd, the name server of Erlang nodes, on the loopback interface. Wait for `ready` before you start a node: a node without epmd starts
@@ -42,9 +32,9 @@ export const startEpmd = (port: number, { env, pidFile, adopt }: EpmdOptions): E
   adopt?.(child);
   if (child.pid) writeFileSync(pidFile, String(child.pid));
   const exited = once(child, 'exit');
-  const failed = exited.then(() => Promise.reject(new Error('epmd has ended')));
-  const untilReady = async () => {
-    await until(() => Promise.race([listens(port), failed]), { goal: 'epmd listens' });
+  const failed = exited.then(() => Promise.reject(new Error('epmd ended')));
+  const untilReady = async (): Promise<void> => {
+    while (!(await Promise.race([answers(port, NAMES_REQUEST), failed]))) await delay(20);
   };
   const ready = untilReady();
   for (const promise of [failed, ready]) promise.catch(() => undefined);
