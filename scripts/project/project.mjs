@@ -9,7 +9,7 @@ import { fail, root } from '../shared/checkout.mjs';
 import { publishedPackages, scope, withDependencies } from '../shared/workspaces.mjs';
 
 /** @typedef {Readonly<Record<string, string>>} Tarballs The path of each tarball by package name. */
-/** @typedef {{ name: string, dependencies?: Record<string, string>, devDependencies?: Record<string, string> }} Manifest */
+/** @typedef {{ name: string, scripts?: Record<string, string>, dependencies?: Record<string, string>, devDependencies?: Record<string, string> }} Manifest */
 
 export const fullExample = join(root, 'examples/own-shop');
 /** It holds only what differs from the full example. */
@@ -113,6 +113,23 @@ export const fillVendor = (project, tarballs) => {
   const sorted = Object.entries(dependencies).sort(([a], [b]) => a.localeCompare(b, 'en'));
   writeManifest(project, { ...manifest, dependencies: Object.fromEntries(sorted) });
   updateOverrides(project, renamed);
+};
+
+/** Up to 0.10, `npm run dev` was this script, which ignores options such as --rabbitmq. */
+const earlierDevScript =
+  "tsc --incremental && concurrently --raw --kill-others 'tsc --incremental --watch --preserveWatchOutput' 'node --watch --watch-preserve-output --enable-source-maps dist/src/main.js'";
+
+/**
+ * Replaces that script, unless the team has changed it. Returns what to tell the user.
+ * @type {(project: string) => string | undefined}
+ */
+export const updateDevScript = (project) => {
+  const manifest = readManifest(project);
+  const { dev = '' } = readManifest(fullExample).scripts ?? {};
+  if (!manifest.scripts?.dev?.includes('dist/src/main.js')) return undefined;
+  if (manifest.scripts.dev !== earlierDevScript) return `for npm run dev -- --rabbitmq, change the script "dev" to: ${dev}`;
+  writeManifest(project, { ...manifest, scripts: { ...manifest.scripts, dev } });
+  return 'changed the script "dev", which now accepts --rabbitmq and no longer needs the package concurrently';
 };
 
 const packageManagers = [

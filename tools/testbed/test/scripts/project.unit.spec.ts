@@ -6,11 +6,12 @@ import { publishedPackages } from '../../src/pack.js';
 
 type Tarballs = Record<string, string>;
 
-const { createProject, fillVendor, findPackageManager } = (await import(
+const { createProject, fillVendor, findPackageManager, updateDevScript } = (await import(
   new URL('../../../../../scripts/project/project.mjs', import.meta.url).href
 )) as {
   createProject: (project: string, tarballs: Tarballs, example: string) => void;
   fillVendor: (project: string, tarballs: Tarballs) => void;
+  updateDevScript: (project: string) => string | undefined;
   findPackageManager: (project: string) => { command: string };
 };
 const { withOptionalPeers } = (await import(new URL('../../../../../scripts/build/pack.mjs', import.meta.url).href)) as {
@@ -48,6 +49,18 @@ describe('The files of a project', () => {
     tarballs = Object.fromEntries(entries) as Tarballs;
   });
   afterEach(() => rmSync(directory, { recursive: true, force: true }));
+
+  it("get today's script dev in place of the earlier one, unless the team has changed it", () => {
+    const earlier =
+      "tsc --incremental && concurrently --raw --kill-others 'tsc --incremental --watch --preserveWatchOutput' 'node --watch --watch-preserve-output --enable-source-maps dist/src/main.js'";
+    write('package.json', JSON.stringify({ scripts: { dev: `X=1 ${earlier}` } }));
+    expect(updateDevScript(directory)).to.match(/change the script "dev" to: .*ordermill-dev/);
+    expect(read('package.json')).to.contain(`X=1 ${earlier}`);
+    write('package.json', JSON.stringify({ scripts: { dev: earlier } }));
+    updateDevScript(directory);
+    expect(read('package.json')).to.contain('ordermill-dev');
+    expect(updateDevScript(directory)).to.equal(undefined);
+  });
 
   for (const example of ['own-shop', 'minimal-shop'])
     it(`tell npm and pnpm to skip the same install scripts in ${example}`, () => {
