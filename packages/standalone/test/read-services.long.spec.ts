@@ -9,6 +9,7 @@ import { eventually } from '@ordermill/testbed';
 import { ReadVouchers, voucherModule } from '@ordermill/voucher-core';
 import { expect } from 'chai';
 import Koa from 'koa';
+import sinon from 'sinon';
 import { startTestShop, type TestShop } from '../src/testing/index.js';
 
 const modules = [orderModule, paymentModule, voucherModule];
@@ -64,6 +65,26 @@ for (const DATABASE_LAYOUT of ['separate', 'shared'])
       const search = () => reader.get(orderModule, ReadOrders).list({ search: id });
       await search();
       await eventually(async () => expect((await search()).data.map((order) => order.id)).to.deep.equal([id]));
+    });
+
+    it('replaces a busy connection within a minute, so that it follows a failover', async () => {
+      const url = `${urlOf(orderModule)}?application_name=${role}`;
+      const listBackends = () =>
+        shop.get(orderModule, Database).query({ text: 'select pid from pg_stat_activity where application_name = $1', values: [role] });
+      const clock = sinon.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'], shouldClearNativeTimers: true });
+      const own = await readServices({ services: [{ module: orderModule, database: url }] });
+      try {
+        const first = await listBackends();
+        for (let seconds = 0; seconds < 60; seconds += 3) {
+          clock.tick(3_000);
+          await own.get(orderModule, ReadOrders).forCustomer('ada').list();
+        }
+        clock.restore();
+        await eventually(async () => expect(await listBackends()).to.not.deep.include.members([first.at(-1)]));
+      } finally {
+        clock.restore();
+        await own.stop();
+      }
     });
 
     it('says why it offers no other use case', () => {

@@ -103,6 +103,8 @@ const openMigratedDatabase = async (module: ServiceModule, url: string, env: Env
       entities: module.projections.map(({ view }) => view),
       migrations: module.migrations,
       ...(poolSize !== undefined && { poolSize }),
+      // After a failover, the old primary may keep answering reads with old data. Only a new connection reaches the new primary.
+      maxLifetimeSeconds: 30,
       onError: (err) => log.warn({ err }, 'a connection to the database was lost'),
     });
     try {
