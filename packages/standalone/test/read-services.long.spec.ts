@@ -70,7 +70,9 @@ for (const DATABASE_LAYOUT of ['separate', 'shared'])
     it('replaces a busy connection within a minute, so that it follows a failover', async () => {
       const url = `${urlOf(orderModule)}?application_name=${role}`;
       const listBackends = () =>
-        shop.get(orderModule, Database).query({ text: 'select pid from pg_stat_activity where application_name = $1', values: [role] });
+        shop
+          .get(orderModule, Database)
+          .query({ text: 'select pid from pg_stat_activity where application_name = $1', values: [role] });
       const clock = sinon.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'], shouldClearNativeTimers: true });
       const own = await readServices({ services: [{ module: orderModule, database: url }] });
       try {

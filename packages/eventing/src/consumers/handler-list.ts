@@ -85,7 +85,7 @@ export class HandlerList<Tx> {
         : inbox.once(attempt, (fresh, transaction) =>
             transaction.call((tx) => this.invoker.callWithTransaction(attempt, fresh, tx)),
           );
-    return { decode: (message) => this.decode(message), run: inSpans(run) };
+    return { decode: (message) => this.decode(message), run: inSpans(run), nameHandlers: this.nameHandlers };
   }
 
   /** Handles the timers of a table, except those that were replaced or cancelled. */
@@ -98,7 +98,15 @@ export class HandlerList<Tx> {
         : runner.withTransaction(inbox, attempt, (events, tx, guard) =>
             this.invoker.callWithTransaction(attempt, events, tx, guard),
           );
-    return { ...timersWork, run: inSpans(run) };
+    return { ...timersWork, run: inSpans(run), nameHandlers: this.nameHandlers };
+  }
+
+  /** The handlers of a batch start together. If a rate limit does not allow that, events with different handlers get different batches. */
+  private get nameHandlers(): Work['nameHandlers'] {
+    const { invoker, options } = this;
+    const maxAtOnce = options.group?.rateLimit ? 1 : (options.rateLimit?.max ?? Infinity);
+    if (!invoker.takesBatches || invoker.handlers.length <= maxAtOnce) return undefined;
+    return (event) => JSON.stringify(invoker.matching(event).map(({ pattern }) => pattern));
   }
 
   private add(pattern: string, handle: unknown, takesBatches: boolean): void {

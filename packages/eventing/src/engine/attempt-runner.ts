@@ -197,6 +197,7 @@ export class AttemptRunner {
     const attempt = new Attempt(events, (event) => numbers?.get(event) ?? numberOf(message), deadline, this.options);
     const isLastDelivery = message.failedDeliveries >= policy.delays.length && !work.finalReasons;
     attempt.permit = permit;
+    attempt.hasGroupRateLimit = message.onStart !== undefined;
     attempt.reserveNext = first.reserveNext;
     attempt.progress = {
       isLastAttempt: isLastDelivery && numberSinceDelay(message) >= policy.immediateTries,

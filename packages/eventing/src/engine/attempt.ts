@@ -54,6 +54,8 @@ export class Attempt {
   heldBack: number | undefined;
   /** Called when the first handler starts. */
   onStart: (() => void) | undefined;
+  /** Under a group's rate limit, handlers that commit separately need a claim each. */
+  hasGroupRateLimit = false;
   /** While the attempt waits for a free transaction, this function ends the wait. */
   stopWaiting: (() => void) | undefined;
   reserveNext: ReserveNext | undefined;
@@ -114,10 +116,11 @@ export class Attempt {
     if (this.begunAt === undefined && this.deadline.signal.aborted) throw stoppingError();
   }
 
-  /** Call this before a group of handlers that commit together. Throws if a pause or the rate limit prevents any of them from starting. */
+  /** Call this before a group of handlers that commit together. Throws if a pause or a rate limit prevents any of them from starting. */
   admit(countHandlerCalls: () => number): void {
     const isPaused = !this.hasEntered && this.options.pause?.isPaused === true;
-    if (isPaused || this.permit?.covers(countHandlerCalls()) === false) this.holdBack(countHandlerCalls());
+    const needsNewTurn = this.hasEntered && this.hasGroupRateLimit;
+    if (isPaused || needsNewTurn || this.permit?.covers(countHandlerCalls()) === false) this.holdBack(countHandlerCalls());
   }
 
   /** Call this right before each handler of the group. */

@@ -103,7 +103,7 @@ export interface GroupOptions {
    * If none of an instance's first ten events has the extension, the name may be misspelt, so `onError` gets a warning.
    */
   readonly by: string;
-  /** How many of one group's jobs or batches can be claimed at once, across all instances: 1 to 10,000. Default: no limit. */
+  /** How many of one group's handler calls can run at once, across all instances: 1 to 10,000. Default: no limit. */
   readonly concurrency?: number | undefined;
   /**
    * Starts one group's handler calls at least `perMs / max` milliseconds apart, across all instances and including retries. With
@@ -113,7 +113,8 @@ export interface GroupOptions {
    * - A cancelled or duplicate job does not count, because its handler is not called.
    * - A group's next job is claimed only after the previous one has started. So however high the limit is, one group starts at
    *   most a few hundred jobs per second.
-   * - If a batch fails and is split, its parts run without waiting for the limit again.
+   * - Each part of a failed batch waits for the limit, so finding one bad job among 100 takes up to 15 calls.
+   * - Handlers that match the same event and share its transaction count as one call, and so does a repeat after a database outage.
    */
   readonly rateLimit?: RateLimit | undefined;
 }

@@ -9,7 +9,7 @@ export type AttemptResult =
   | { readonly type: 'partly-handled'; readonly remaining: readonly CloudEvent[] }
   /** The instance stops, the consumer is paused or suspended, the messages have waited for too long, or their claim has lapsed. */
   | { readonly type: 'not-started' }
-  /** A pause or the rate limit has prevented this many handler calls. */
+  /** A pause or a rate limit has prevented this many handler calls. */
   | { readonly type: 'held-back'; readonly handlerCalls: number }
   | { readonly type: 'retry-after'; readonly retryAfter: RetryAfter }
   /** Another transaction holds a lock that the attempt needs, or the database is unavailable. */
@@ -35,8 +35,8 @@ export interface Situation {
   readonly carriedAttempts: number;
   /** Whether the delivery's deadline has passed. */
   readonly isLate: boolean;
-  /** A group's rate limit is applied when a job is claimed, so each attempt needs a claim of its own. */
-  readonly hasGroupRateLimit: boolean;
+  /** Whether a handler was called under a group's rate limit. That limit is applied when a job is claimed, so each call needs a new claim. */
+  readonly isTurnUsed: boolean;
 }
 
 export type NextStep =
@@ -50,6 +50,7 @@ export type NextStep =
   // The others settle the messages. Only the last counts the delivery as failed.
   | { readonly type: 'finish' }
   | { readonly type: 'requeue'; readonly failedAttempts: number }
+  | { readonly type: 'requeue-for-split'; readonly size: number }
   | { readonly type: 'postpone'; readonly retryAfter: RetryAfter }
   | { readonly type: 'retry-after-lock'; readonly error: unknown }
   | { readonly type: 'retry-unrecorded'; readonly error: unknown }
@@ -57,8 +58,9 @@ export type NextStep =
 
 /** Decides what follows an attempt. */
 export const chooseNextStep = (result: AttemptResult, situation: Situation): NextStep => {
-  const { batchSize, failedAttempts } = situation;
+  const { batchSize, failedAttempts, isTurnUsed } = situation;
   const isBatch = batchSize > 1;
+  const split = (size: number): NextStep => ({ type: isTurnUsed ? 'requeue-for-split' : 'split', size });
   switch (result.type) {
     case 'handled':
       return { type: 'finish' };
@@ -67,29 +69,29 @@ export const chooseNextStep = (result: AttemptResult, situation: Situation): Nex
     case 'not-started':
       return { type: 'requeue', failedAttempts };
     case 'held-back':
-      return { type: 'wait-for-permit', handlerCalls: result.handlerCalls };
+      return isTurnUsed ? { type: 'requeue', failedAttempts } : { type: 'wait-for-permit', handlerCalls: result.handlerCalls };
     case 'retry-after':
       return { type: 'postpone', retryAfter: result.retryAfter };
     case 'outage':
       return { type: 'wait-for-database', error: result.error };
     case 'locked':
       // A batch is split into single events, because each half with the locked event would wait for the lock again.
-      return isBatch ? { type: 'split', size: 1 } : { type: 'retry-after-lock', error: result.error };
+      return isBatch ? split(1) : { type: 'retry-after-lock', error: result.error };
     case 'unrecorded':
       // The cause may be a lock, too.
-      return isBatch ? { type: 'split', size: 1 } : { type: 'retry-unrecorded', error: result.error };
+      return isBatch ? split(1) : { type: 'retry-unrecorded', error: result.error };
     case 'timed-out':
       // A batch is split into single events, because each half with the slow event would cost another timeout.
-      return isBatch ? { type: 'split', size: 1 } : chooseRetry(result, situation);
+      return isBatch ? split(1) : chooseRetry(result, situation);
     case 'failed':
     case 'failed-permanently':
-      return isBatch ? { type: 'split', size: Math.ceil(batchSize / 2) } : chooseRetry(result, situation);
+      return isBatch ? split(Math.ceil(batchSize / 2)) : chooseRetry(result, situation);
   }
 };
 
 /** Decides whether a single event whose handler has failed gets another attempt before the next retry delay. */
 const chooseRetry = ({ type, error }: HandlerFailure, situation: Situation): NextStep => {
-  const { policy, defersTimeouts, carriedAttempts, isLate, hasGroupRateLimit } = situation;
+  const { policy, defersTimeouts, carriedAttempts, isLate, isTurnUsed } = situation;
   const failedAttempts = situation.failedAttempts + 1;
   const hasAttemptsLeft = carriedAttempts + failedAttempts < policy.immediateTries;
   // A policy without delays has only its immediate retries, so it keeps them after a timeout.
@@ -97,6 +99,6 @@ const chooseRetry = ({ type, error }: HandlerFailure, situation: Situation): Nex
 
   if (type === 'timed-out' && skipsRetriesAfterTimeout) return { type: 'fail-delivery', error, deferredTimeout: error };
   if (type === 'failed-permanently' || isLate || !hasAttemptsLeft) return { type: 'fail-delivery', error };
-  if (hasGroupRateLimit) return { type: 'requeue', failedAttempts };
+  if (isTurnUsed) return { type: 'requeue', failedAttempts };
   return { type: 'retry-now' };
 };

@@ -8,9 +8,16 @@ const maxPostponements = 100;
 
 /** Requeues a message that has not started, or that is between attempts after `failedAttempts`. It keeps its position and its counts. */
 export const requeued = (message: Message, failedAttempts: number): Outcome => {
-  const postponed = failedAttempts > 0 ? { tries: carriedAttempts(message) + failedAttempts, times: 0 } : message.postponed;
+  const tries = carriedAttempts(message) + failedAttempts;
+  const postponed = failedAttempts > 0 ? { ...message.postponed, tries, times: 0 } : message.postponed;
   return { type: 'release', postponement: { ms: 0, postponed } };
 };
+
+/** Requeues a message of a failed batch, so that a later delivery continues to split that batch. */
+export const requeuedForSmallerBatch = ({ postponed }: Message, maxBatchSize: number): Outcome => ({
+  type: 'release',
+  postponement: { ms: 0, postponed: { tries: 0, times: 0, ...postponed, maxBatchSize } },
+});
 
 /**
  * What happens to a message whose handler has thrown RetryAfter. `failedAttempts` have failed before in this delivery, and any
@@ -24,6 +31,6 @@ export const afterRetryAfter = (policy: RetryPolicy, error: RetryAfter, failedAt
     const cause = new Error(`the handler threw RetryAfter ${maxPostponements} times in a row`, { cause: error });
     return afterError(policy, cause, attempts, message);
   }
-  const postponed = { tries: attempts, times: countsAsFailure ? 0 : times };
+  const postponed = { ...message.postponed, tries: attempts, times: countsAsFailure ? 0 : times };
   return { type: 'release', postponement: { ms: Math.max(1, Math.ceil(error.ms)), postponed } };
 };

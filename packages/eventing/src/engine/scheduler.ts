@@ -6,7 +6,7 @@ import { AttemptRunner, type AttemptRunnerOptions, type Delivery } from './attem
 import { Crashes } from './crashes.js';
 import { isLate } from './deadline.js';
 import { chooseNextStep, type Situation } from './next-step.js';
-import { afterRetryAfter } from './postponements.js';
+import { afterRetryAfter, requeuedForSmallerBatch } from './postponements.js';
 import type { Permit } from './rate-limiter.js';
 import { Redeliveries } from './redeliveries.js';
 import type { RetryAfter } from './retry-after.js';
@@ -37,6 +37,7 @@ const throttlePauses = { first: 100, longest: 10_000 };
  *
  * - A batch is attempted as a whole, and split when it fails: into halves after an error, and into single events after a timeout. Only attempts
  *   of a single event count.
+ * - Under a group's rate limit, a delivery has one call. Whatever is left after that call is requeued.
  * - A failed event is retried at once, then after each delay. Then it becomes a dead letter.
  * - Only a handler's own failure counts. Attempts during a database outage do not. If the handler succeeds but the library cannot record that,
  *   attempts do not count for the first 10 minutes.
@@ -71,6 +72,7 @@ export class Scheduler {
   private async handle(tasks: readonly DecodedTask[], isAmongSuccesses = false, permit?: Permit): Promise<void> {
     const [first] = tasks;
     if (!first) return;
+    if (hasUsedTurn(tasks)) return this.inFlight.finishEach(tasks, (task) => this.inFlight.returned(task));
     const { policy } = this.options;
     const { throttleMs } = this;
     if (throttleMs !== undefined && tasks.length > 1) return this.split(tasks, 1);
@@ -99,6 +101,8 @@ export class Scheduler {
           return this.split(tasks, step.size);
         case 'requeue':
           return this.inFlight.finishEach(tasks, (task) => this.inFlight.returned(task, step.failedAttempts));
+        case 'requeue-for-split':
+          return this.inFlight.finishEach(tasks, ({ message }) => requeuedForSmallerBatch(message, step.size));
         case 'postpone':
           return this.postpone(delivery, step.retryAfter);
         case 'retry-after-lock':
@@ -183,7 +187,9 @@ export class Scheduler {
       failedAttempts,
       carriedAttempts: carriedAttempts(message),
       isLate: isLate(deadline),
-      hasGroupRateLimit: message.onStart !== undefined,
+      isTurnUsed: hasUsedTurn(tasks),
     };
   }
 }
+
+const hasUsedTurn = (tasks: readonly DecodedTask[]): boolean => tasks.some(({ task }) => task.message.isTurnUsed?.() === true);

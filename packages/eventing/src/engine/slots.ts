@@ -32,6 +32,8 @@ interface Waiting {
   readonly decoded: DecodedTask | undefined;
   /** The event's values for the extensions in `batchBy`. */
   readonly group: string | undefined;
+  /** See `Work.nameHandlers`. */
+  readonly handlers: string | undefined;
   /** Since when the message has been waiting only for a slot, on the clock of `performance.now()`. */
   readyAt?: number;
   /** A message is reserved only once, because the slot that had reserved it may still lock its inbox record. */
@@ -45,7 +47,6 @@ interface Slot {
   /** On the clock of `performance.now()`. */
   readonly takenAt: number;
   bytes: number;
-  group: string | undefined;
 }
 
 /** A message or batch above this size counts as several slots. */
@@ -67,6 +68,7 @@ const reservationMs = 250;
  *
  * - A free slot takes the next message at once, or a batch of those that are waiting.
  * - A subject is in one slot at a time, and its messages begin in the order of their arrival.
+ * - A turn of a group with limits is in one slot at a time too, because those limits count turns. See queue/lanes.ts.
  */
 export class Slots implements Load {
   /** Whether messages were released because all slots were busy for too long. Reset when a slot becomes free. */
@@ -79,6 +81,7 @@ export class Slots implements Load {
   private readonly bytes = { waiting: waitingBytes.share(), running: runningBytes.share() };
   private waitingCount = 0;
   private readonly occupied = new Set<Slot>();
+  private readonly runningTurns = new Set<string>();
   /** Subjects that have left `ready` for a slot that is about to become free. See postgres/chain.ts. */
   private readonly reserved = new Map<Slot, { readonly subject: string; readonly expiry: NodeJS.Timeout }>();
   /** Whether a call of `fill` is scheduled, in which case slots must stay free until then. */
@@ -180,6 +183,7 @@ export class Slots implements Load {
         task,
         decoded: this.bytes.waiting.admits(length) ? decoded : undefined,
         group: batchBy && groupOf(decoded.event, batchBy),
+        handlers: task.work.nameHandlers?.(decoded.event),
       };
       const earlier = this.subjects.get(subject);
       this.waitingCount += 1;
@@ -231,14 +235,18 @@ export class Slots implements Load {
   private fill(): void {
     const { scheduler, timerPriority, batchSize } = this.options;
     const { timers, events } = this.ready;
-    while (this.hasFreeSlot && timers.length + events.length > 0) {
-      const ready = timers.length > 0 && (events.length === 0 || timerPriority.favoursTimers) ? timers : events;
+    while (this.hasFreeSlot) {
+      const hasTimers = timers.some(this.canStart);
+      const hasEvents = events.some(this.canStart);
+      if (!hasTimers && !hasEvents) return;
+      const ready = hasTimers && (!hasEvents || timerPriority.favoursTimers) ? timers : events;
       this.lacksMemory = !this.bytes.running.admits(this.subjects.get(ready[0] ?? '')?.[0]?.task.message.body.length ?? 0);
       if (this.lacksMemory) return runningBytes.whenFree(this.fillNow);
       const slot = this.take(ready);
       this.occupied.add(slot);
       this.bytes.running.add(slot.bytes);
       const [first] = slot.tasks;
+      if (first?.task.message.turn !== undefined) this.beginTurns(slot);
       if (first && batchSize === 1) first.reserveNext = (test) => this.reserveNext(slot, first, test);
       scheduler.run(slot.tasks).then(
         () => this.free(slot),
@@ -247,37 +255,57 @@ export class Slots implements Load {
     }
   }
 
+  private readonly canStart = (subject: string): boolean => !this.isTurnRunning(this.subjects.get(subject)?.[0]?.task);
+
+  private isTurnRunning(task: Task | undefined): boolean {
+    return task?.message.turn !== undefined && this.runningTurns.has(task.message.turn);
+  }
+
+  /** Under a rate limit, a turn has only this call. So its other messages are released at once, which makes room for other groups. */
+  private beginTurns({ tasks }: Slot): void {
+    for (const { task } of tasks) if (task.message.turn !== undefined) this.runningTurns.add(task.message.turn);
+    if (tasks[0]?.task.message.onStart) this.release((task) => this.isTurnRunning(task));
+  }
+
   /** Takes the messages for one slot. All slots of the process share the memory budget of one batch, but each can always take one message. */
   private take(ready: string[]): Slot {
     const { batchSize, scheduler } = this.options;
-    const slot: Slot = { tasks: [], subjects: [], takenAt: performance.now(), bytes: 0, group: undefined };
-    const isOfGroup = ({ group }: Waiting): boolean => slot.tasks.length === 0 || group === slot.group;
+    const slot: Slot = { tasks: [], subjects: [], takenAt: performance.now(), bytes: 0 };
+    let last: Waiting | undefined;
+    let maxSize = batchSize;
+    const maxSizeWith = ({ message }: Task): number => Math.min(maxSize, message.postponed?.maxBatchSize ?? Infinity);
+    const mayJoin = ({ task, group, handlers }: Waiting): boolean => {
+      if (this.isTurnRunning(task)) return false;
+      return !last || (group === last.group && handlers === last.handlers && slot.tasks.length < maxSizeWith(task));
+    };
     const fits = ({ task }: Waiting): boolean => {
       if (slot.tasks.length === 0) return true;
       const bytes = slot.bytes + task.message.body.length;
       const hasMemory = runningBytes.used + bytes <= maxBatchBytes || this.bytes.running.bytes + bytes <= smallBytes;
-      return slot.tasks.length < batchSize && task.work === slot.tasks[0]?.task.work && hasMemory;
+      return slot.tasks.length < maxSize && task.work === slot.tasks[0]?.task.work && hasMemory;
     };
-    // Subjects of other groups are skipped, and keep their turn.
+    // Subjects that may not join this batch are skipped, and keep their place in the line.
     let skipped = 0;
     for (;;) {
       const subject = ready[skipped];
       const list = subject === undefined ? undefined : this.subjects.get(subject);
       if (subject === undefined || !list || (list[0] && !fits(list[0]))) return slot;
-      if (list[0] && !isOfGroup(list[0])) {
+      if (list[0] && !mayJoin(list[0])) {
         skipped += 1;
         continue;
       }
       if (skipped === 0) ready.shift();
       else ready.splice(skipped, 1);
       slot.subjects.push(subject);
-      for (let next = list[0]; next && fits(next) && isOfGroup(next); next = list[0]) {
-        slot.group = next.group;
+      for (let next = list[0]; next && fits(next) && mayJoin(next); next = list[0]) {
         list.shift();
         const task = this.leave(next);
         const decoded = next.decoded ?? scheduler.inFlight.decodeOrSettle(task);
-        if (decoded) slot.tasks.push(decoded);
         slot.bytes += task.message.body.length;
+        if (!decoded) continue;
+        slot.tasks.push(decoded);
+        last = next;
+        maxSize = maxSizeWith(task);
       }
     }
   }
@@ -314,6 +342,7 @@ export class Slots implements Load {
     const { tasks, subjects, takenAt, bytes } = slot;
     const { prefetch, onSaturation, onFinished } = this.options;
     this.occupied.delete(slot);
+    for (const { task } of tasks) if (task.message.turn !== undefined) this.runningTurns.delete(task.message.turn);
     this.endReservation(slot);
     onFinished?.(tasks.length, performance.now() - takenAt);
     for (const { task, event } of tasks)

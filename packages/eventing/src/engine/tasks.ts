@@ -14,6 +14,8 @@ export interface Work {
   readonly decode: (message: Message) => CloudEvent;
   /** Resolves when the events of the attempt are recorded as handled. If it resolves with events, those are still to be handled. */
   readonly run: (attempt: Attempt) => Promise<readonly CloudEvent[] | undefined>;
+  /** If present, the events of a batch have the same result, which names the handlers that they match. */
+  readonly nameHandlers?: ((event: CloudEvent) => string) | undefined;
   /** Called with the outcome of every message. `event` is undefined when it cannot be read. */
   readonly onOutcome?: ((outcome: Outcome, event: CloudEvent | undefined) => void) | undefined;
   /** For timers and runs of schedules, which go before events as far as `TimerPriority` allows. Their failures slow nothing down. */

@@ -14,9 +14,9 @@ export class Gathering<Item> {
 
   constructor(private readonly onBatch: (items: readonly Item[]) => void) {}
 
-  join(item: Item): void {
+  join(item: Item, waitMs = Math.min(2 * this.lastSize - 1, maxWaitMs)): void {
     this.waiting.push(item);
-    this.timer ??= setTimeout(this.release, Math.min(2 * this.lastSize - 1, maxWaitMs));
+    this.timer ??= setTimeout(this.release, waitMs);
   }
 
   /** Call this whenever a job has ended, also if it has not joined. `unfinished` is the number of jobs that may still join. */

@@ -56,7 +56,8 @@ const skippingMs = 1_000;
 /**
  * Claims the jobs of a consumer by priority, and in turns between groups, with the functions in postgres/functions/lanes.sql. A
  * lane is the jobs of one group with one priority, such as those of the tenant `acme` with priority 5. A turn is what one lane
- * gets for one handler call.
+ * gets for one handler call. A group's limits count turns, so if a turn needs several calls, they run one after another
+ * (engine/slots.ts), and under a rate limit the later ones return to the queue (engine/scheduler.ts).
  *
  * The jobs are ordinary rows of eventing.jobs, so any relay can add them, and an instance without these options can claim them.
  */
@@ -109,8 +110,11 @@ export class LaneStore extends JobStore {
     const { claimed, reclaimed, nextMs } = await this.claimLanes(claim, limit, maxBytes);
     this.wasClaimFull = claimed.length >= limit;
     const rows = await this.read(claimed, claim);
+    const { group, batchSize } = this.lanes;
+    const hasLimitedBatches = batchSize > 1 && (group?.concurrency ?? group?.rateLimit) !== undefined;
     const jobs = rows.map((row) => {
       const job = this.toJob(Object.assign(row, { was_claimed: Number(reclaimed.includes(row.id)) }), claim);
+      if (hasLimitedBatches && job.message) Object.assign(job.message, { turn: row.turn });
       return this.starts?.follow(job, row.turn) ?? job;
     });
     return { jobs, nextMs: Math.max(0, nextMs ?? Infinity), claimedUpTo: began, overdueMs: 0 };

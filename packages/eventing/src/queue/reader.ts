@@ -269,6 +269,8 @@ export class QueueReader implements Source {
     this.store.handled?.(job);
     if (outcome.type !== 'done') void this.settleAlone(job, outcome);
     else if (this.options.table.isFinishedByHandler) this.forget(job, outcome);
+    // The jobs of a batch end together, and the next batch of a group with limits may be waiting for their completion.
+    else if (job.message?.turn !== undefined) this.finished.join(job, 0);
     else this.finished.join(job);
     this.finished.releaseIfEnough(this.jobs.size - this.unsettled);
   }

@@ -30,7 +30,8 @@ export class StartReports {
   follow(claimed: Job, turnId: string): Job {
     const turn = this.unstarted.get(turnId) ?? { group: claimed.group ?? '', unsettled: new Set<Job>() };
     const onStart = (): void => this.report(turnId, turn, performance.now());
-    const job = { ...claimed, message: claimed.message && { ...claimed.message, onStart } };
+    const isTurnUsed = (): boolean => this.unstarted.get(turnId) !== turn;
+    const job = { ...claimed, message: claimed.message && { ...claimed.message, onStart, isTurnUsed } };
     turn.unsettled.add(job);
     this.unstarted.set(turnId, turn);
     return job;

@@ -18,7 +18,7 @@ const firstAttempt: Situation = {
   failedAttempts: 0,
   carriedAttempts: 0,
   isLate: false,
-  hasGroupRateLimit: false,
+  isTurnUsed: false,
 };
 
 const cases: Record<string, readonly [AttemptResult, Partial<Situation>, NextStep]> = {
@@ -28,12 +28,8 @@ const cases: Record<string, readonly [AttemptResult, Partial<Situation>, NextSte
   'counts the attempts from before a postponement': [failed, { failedAttempts: 1, carriedAttempts: 1 }, failDelivery],
   'fails the delivery at once after a permanent error': [{ type: 'failed-permanently', error }, {}, failDelivery],
   'makes no further attempt after the deadline': [failed, { isLate: true }, failDelivery],
-  'requeues an event whose group has a rate limit': [failed, { hasGroupRateLimit: true }, { type: 'requeue', failedAttempts: 1 }],
-  'does not requeue such an event after its last attempt': [
-    failed,
-    { hasGroupRateLimit: true, carriedAttempts: 2 },
-    failDelivery,
-  ],
+  'requeues an event whose group has a rate limit': [failed, { isTurnUsed: true }, { type: 'requeue', failedAttempts: 1 }],
+  'does not requeue such an event after its last attempt': [failed, { isTurnUsed: true, carriedAttempts: 2 }, failDelivery],
   'retries a timeout like any failure': [timedOut, {}, retryNow],
   'defers a timeout where the consumer asks for it': [
     timedOut,
@@ -47,6 +43,16 @@ const cases: Record<string, readonly [AttemptResult, Partial<Situation>, NextSte
     retryNow,
   ],
   'halves a batch that fails': [failed, { batchSize: 5 }, { type: 'split', size: 3 }],
+  'leaves the halves to later turns of a group with a rate limit': [
+    failed,
+    { batchSize: 5, isTurnUsed: true },
+    { type: 'requeue-for-split', size: 3 },
+  ],
+  'leaves a second handler to a later turn too': [
+    { type: 'held-back', handlerCalls: 1 },
+    { isTurnUsed: true },
+    { type: 'requeue', failedAttempts: 0 },
+  ],
   'halves a batch after a permanent error': [{ type: 'failed-permanently', error }, { batchSize: 4 }, { type: 'split', size: 2 }],
   'splits a batch that times out into single events': [
     timedOut,
