@@ -88,7 +88,7 @@ const transactions = new WeakMap<Executor, Transaction>();
 /** Takes the connection itself, because Drizzle never releases one whose BEGIN has failed. */
 const onPool = <Tx extends Database<Tx>>(db: Database<Tx>, pool: Pool): Connecting<Tx> => {
   listenForErrors(pool);
-  releaseAfterFailedBegin(sessionOf(db) as Session & Database<Tx>, pool);
+  guardOwnTransactions(sessionOf(db) as Session & Database<Tx>, pool);
   const withSession = async <Result>(use: (single: Database<Tx>, session: PgSession) => Promise<Result>): Promise<Result> => {
     const client = await pool.connect().catch(throwUnconnected);
     const session = PgSession.take(client);
@@ -117,8 +117,11 @@ const onPool = <Tx extends Database<Tx>>(db: Database<Tx>, pool: Pool): Connecti
   };
 };
 
-/** Does the same for your own calls of `db.transaction()`, which reach the `transaction` of its session. */
-const releaseAfterFailedBegin = <Tx extends Database<Tx>>(session: Session & Database<Tx>, pool: Pool): void => {
+/**
+ * Does the same for your own calls of `db.transaction()`, which reach the `transaction` of its session. It also closes a connection whose
+ * ROLLBACK has failed, because the pool's next user would commit that transaction.
+ */
+const guardOwnTransactions = <Tx extends Database<Tx>>(session: Session & Database<Tx>, pool: Pool): void => {
   if (watched.has(session)) return;
   watched.add(session);
   // oxlint-disable-next-line typescript/unbound-method -- the copies of the session call it, each with its own connection
@@ -126,13 +129,25 @@ const releaseAfterFailedBegin = <Tx extends Database<Tx>>(session: Session & Dat
   session.transaction = async function <Result>(this: Session, work: (tx: Tx) => Promise<Result>, ...options: never[]) {
     if (this.client !== pool) return transaction.call(this, work, ...options) as Promise<Result>;
     const client = await pool.connect();
-    let hasBegun = false;
-    const begun = (tx: Tx): Promise<Result> => {
-      hasBegun = true;
-      return work(tx);
+    let workError: unknown;
+    const watchedWork = async (tx: Tx): Promise<Result> => {
+      try {
+        return await work(tx);
+      } catch (error) {
+        workError = error;
+        throw error;
+      }
     };
-    const single = copy(session, { client });
-    return single.transaction(begun, ...options).finally(() => client.release(!hasBegun));
+    let isBroken = false;
+    try {
+      return await copy(session, { client }).transaction(watchedWork, ...options);
+    } catch (error) {
+      // Drizzle passes the work's own error on only after a successful ROLLBACK.
+      isBroken = error !== workError;
+      throw error;
+    } finally {
+      client.release(isBroken);
+    }
   };
 };
 

@@ -136,6 +136,7 @@ const maxRefusals = 4;
 export const throughOutage = async <Result>(attempt: Attempt, step: () => Promise<Result>): Promise<Result> => {
   let refusals = 0;
   let outage: Outage | undefined;
+  let abandoned: AbortSignal | undefined;
   attempt.pause();
   try {
     for (;;) {
@@ -150,7 +151,8 @@ export const throughOutage = async <Result>(attempt: Attempt, step: () => Promis
         // A plain Error counts as a failed attempt of the handler.
         if (isOutage(error) && outage.isCausedBySlowHandler) throw new Error(toText(error), { cause: error });
         attempt.options.watchdog?.failed(error);
-        await outage.pause(attempt.signal);
+        abandoned ??= attempt.watchAbandonment();
+        await outage.pause(abandoned);
         attempt.check();
       }
     }

@@ -191,10 +191,20 @@ export class Attempt {
     this.listeners.push(listener);
   }
 
-  /** A handler that has not read its `signal` cannot be stopped, so it may finish. One that has may return early, which must not count. */
+  /** A signal for the library's own waits. Reading `signal` instead would suggest that the handler can be stopped. */
+  watchAbandonment(): AbortSignal {
+    const controller = new AbortController();
+    this.onAbandon(() => controller.abort());
+    return controller.signal;
+  }
+
+  /**
+   * A handler that has not read its `signal` cannot be stopped, so it may finish. One that has may return early, which must not count.
+   * But one that only waits for its transaction has made its calls to other systems, and abandoning it would repeat them.
+   */
   noteLapse(reason: Error): void {
     this.lapse = reason;
-    if (this.controller && this.runningHandlers > 0) this.abandon(reason);
+    if (this.controller && this.isRunning) this.abandon(reason);
   }
 
   abandon(reason: Error): void {

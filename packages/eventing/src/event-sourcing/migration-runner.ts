@@ -7,6 +7,8 @@ import { unreachable } from './database-errors.js';
 import type { MigrationLock } from './migration-lock.js';
 
 const uniqueViolation = '23505';
+/** How PostgreSQL names an index on the column `name`. */
+const indexOfNames = /_name_idx\d*$/;
 
 /** How a service migrates without starting. */
 export const migrateOption = 'the service with --migrate';
@@ -72,14 +74,14 @@ class GuardedExecutor extends MigrationExecutor {
 
   /**
    * Adds a unique index to the list, so that a second run of a migration cannot commit, whichever release runs it. The index leaves out
-   * the existing rows, because they may already have a duplicate. Only the list's owner may add it.
+   * the existing rows, because they may already have a duplicate. A role that may not add it migrates without it.
    */
   protected override async createMigrationsTableIfNotExist(runner: QueryRunner): Promise<void> {
     await super.createMigrationsTableIfNotExist(runner);
     const table = pg.escapeIdentifier(this.dataSource.options.migrationsTableName ?? 'migrations');
     const [unguarded] = (await runner.query(
       `select (select coalesce(max(id), 0)::text from ${table}) as last from pg_class
-       where oid = $1::regclass and pg_has_role(relowner, 'usage')
+       where oid = $1::regclass and pg_has_role(relowner, 'usage') and has_schema_privilege(relnamespace, 'create')
          and not exists (select from pg_index where indrelid = pg_class.oid and indisunique and not indisprimary)`,
       [table],
     )) as { last: string }[];
@@ -88,7 +90,9 @@ class GuardedExecutor extends MigrationExecutor {
 
   protected override async insertExecutedMigration(runner: QueryRunner, migration: Migration): Promise<void> {
     await super.insertExecutedMigration(runner, migration).catch((error: unknown) => {
-      if (sqlStateOf(error) !== uniqueViolation) throw error;
+      // The primary key is violated if the list's sequence is behind, and then no other process has run the migration.
+      const { constraint = '' } = error as { constraint?: string };
+      if (sqlStateOf(error) !== uniqueViolation || !indexOfNames.test(constraint)) throw error;
       throw unreachable(
         new Error(`a connection with the migration lock was lost, and another process ran ${migration.name} first`),
       );

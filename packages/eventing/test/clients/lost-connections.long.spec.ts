@@ -68,4 +68,14 @@ describe('A connection that is lost without the server noticing', () => {
     expect([pool.totalCount, pool.idleCount]).to.deep.equal([1, 1]);
     await service.close();
   });
+
+  it("at the ROLLBACK of Drizzle's db.transaction(), which times out, is not used again", async () => {
+    const service = onDrizzle(`${await createEmptyDatabase()}?query_timeout=300`);
+    closing.push(service.close);
+    const pool = (service.others['db'] as { $client: pg.Pool }).$client;
+    const failureOf = (text: string) =>
+      service.begin(async (tx) => void (await service.run(tx, text))).catch((error: unknown) => error);
+    expect(await failureOf('select pg_sleep(20)')).to.be.an('error');
+    expect(pool.totalCount).to.equal(0);
+  });
 });

@@ -125,6 +125,14 @@ describe('A migration that is interrupted', () => {
       expect(await readPrices()).to.deep.equal([110]);
     });
 
+  it("fails with the cause, and is not taken for a lost lock, if the list's sequence is behind", async () => {
+    await (await openReplica([])).migrate();
+    await admin.query('alter sequence migrations_id_seq restart');
+    const failure = await failureOf((await openReplica([raisePrice(() => Promise.resolve())])).migrate());
+    expect(failure).to.not.include({ code: 'store_unavailable' });
+    expect(String((failure as Error).cause)).to.include('PK_');
+  });
+
   it('runs in a database that already lists a migration twice', async () => {
     await admin.query(`
       create table price as select 100 as cents;

@@ -3,6 +3,7 @@ import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';
 import { fromPg } from '../../src/clients/pg.js';
+import { DatabaseUnavailable } from '../../src/core/database-client.js';
 import { TcpProxy } from '../../src/testing/index.js';
 import { countOf, gate, Services, writeEffect } from '../support/services.js';
 
@@ -18,7 +19,7 @@ describe('The renewal of a claim', () => {
   afterEach(() => Promise.all(closing.splice(0).map((close) => close())));
 
   /** `fateOf` gets the number of each renewal, from 1. */
-  const connect = async (test: Mocha.Context, fateOf: (renewal: number) => Fate) => {
+  const connect = async (test: Mocha.Context, fateOf: (renewal: number) => Fate, isAway = () => false) => {
     const services = await Services.create(test, 'on PostgreSQL');
     const seen = { renewals: 0 };
     const proxy = await TcpProxy.listen(Number(new URL(services.url).port), () => {
@@ -36,7 +37,12 @@ describe('The renewal of a claim', () => {
     const database = fromPg(pool);
     // A statement without a name is sent with its text each time, so the proxy can recognize it.
     const eventing = services.open({
-      database: { ...database, query: ({ text, values = [] }) => database.query({ text, values }) },
+      database: {
+        ...database,
+        query: ({ text, values = [] }) => database.query({ text, values }),
+        transaction: (...args) =>
+          isAway() ? Promise.reject(new DatabaseUnavailable('as planned')) : database.transaction(...args),
+      },
     });
     closing.push(async () => {
       proxy.cut();
@@ -104,6 +110,21 @@ describe('The renewal of a claim', () => {
       await until(async () => (await countOf(services, 'jobs')) === 0);
       expect(await services.effects(), 'a handler that ignores its signal').to.deep.equal(['a']);
     };
-    await Promise.all([...kinds.map(run), runWithoutSignal()]);
+    const runThroughOutage = async (readsSignal: boolean) => {
+      const signals: (AbortSignal | undefined)[] = [];
+      const hasLapsed = () => services.errors.all.some((error) => error.includes('a claim could not be renewed'));
+      const isAway = (): boolean => signals.length > 0 && !hasLapsed();
+      const { services, eventing } = await connect(this, () => (isAway() ? 'reset' : 'pass'), isAway);
+      // Without a free slot, the instance does not claim the job again.
+      eventing.consumer('pay', { transaction: false, concurrency: 1, prefetch: 1 }).on('thing.made', async (event, context) => {
+        signals.push(readsSignal ? context.signal : undefined);
+        await context.transaction((tx) => writeEffect(event, tx));
+      });
+      await eventing.start();
+      await services.publish(eventing, ['a']);
+      await services.effects(1);
+      expect(signals, 'the calls of a handler that waits for its transaction').to.have.length(1);
+    };
+    await Promise.all([...kinds.map(run), runWithoutSignal(), runThroughOutage(false), runThroughOutage(true)]);
   });
 });
