@@ -21,6 +21,7 @@ const SUITES = {
   fairness: "a new tenant's wait behind 100 and 100,000 jobs of another",
   jobs: 'workers with and without group, priorityBy and trackJobs, against pg-boss',
   drain: 'a backlog in RabbitMQ, against amqplib with the same transaction',
+  distant: 'jobs and drain, with every answer of the database a millisecond late',
   shop: 'a storefront and a warehouse at the gateway',
   replicas: 'the delay of an order in a quiet shop, with one and two replicas',
   lifecycle: 'from POST /api/orders to the delivered order and its voucher',
@@ -42,10 +43,10 @@ const usage = `Measures Ordermill against hand-written code and other libraries,
 
 Usage: npm run bench -- [SUITE...] [--rounds N] [--size N] [--long] [--last-release] [--pooler] [--json FILE] [--write]
 
-  --rounds N      rounds of each suite (default 5); jobs and drain run three short rounds for each
+  --rounds N      rounds of each suite (default 5); jobs, drain and distant run three short rounds for each
   --size N        orders or messages per round (default: each suite has its own)
   --long          growth: also measure after ten times as many orders
-  --last-release  shop, replicas, jobs, drain: also run the last release, and compare
+  --last-release  shop, replicas, jobs, drain, fairness: also run the last release, and compare
   --pooler        shop, replicas: also run behind PgBouncer, and compare
   --json FILE     write the results to FILE
   --write         replace the results of these suites in docs/benchmarks.md or tools/bench/README.md,

@@ -8,7 +8,7 @@ import { firstStart } from './suites/first-start.js';
 import { growth } from './suites/growth.js';
 import { handle } from './suites/handle.js';
 import { idle } from './suites/idle.js';
-import { drain, jobs } from './suites/jobs.js';
+import { distant, drain, jobs } from './suites/jobs.js';
 import { lifecycle } from './suites/lifecycle.js';
 import { place } from './suites/place.js';
 import { publish } from './suites/publish.js';
@@ -32,6 +32,7 @@ export const suites = {
   fairness,
   jobs,
   drain,
+  distant,
   shop,
   replicas,
   lifecycle,

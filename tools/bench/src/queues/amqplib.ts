@@ -59,3 +59,8 @@ export const contender: Contender = {
     };
   },
 };
+
+export const withTransaction: Contender = {
+  ...contender,
+  consume: (setup, pool) => contender.consume({ ...setup, slots: concurrency }, pool),
+};

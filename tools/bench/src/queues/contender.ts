@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Pool, PoolClient } from 'pg';
+import type { Pool, PoolClient, QueryResult } from 'pg';
 
 /** What a consumer does with each message before it writes a row. */
 export interface Workload {
@@ -18,6 +18,10 @@ export interface Workload {
   readonly feature?: 'group' | 'priority' | 'tracking';
   /** For `single`: how many messages are handled at the same time. Every contender then has a transaction for each. */
   readonly slots?: number;
+  /** For the other contenders, despite `slots`: the handler is a single statement without a transaction. */
+  readonly isOneStatement?: boolean;
+  /** Every answer of the database to the consumer is delayed by a millisecond. */
+  readonly isDistant?: boolean;
   /** For Ordermill: its database client. Default `pg`. */
   readonly client?: 'typeorm';
 }
@@ -99,14 +103,10 @@ export const writeOnce = (pool: Pool, messages: readonly Message[], started = no
 const writeInTransaction = async (pool: Pool, message: Message, started: number): Promise<void> => {
   const tx = await pool.connect();
   try {
-    await tx.query('begin');
-    // Prepared, like Ordermill's inbox statement.
-    const added = await tx.query({
-      name: 'add-handled',
-      text: 'insert into handled values ($1) on conflict do nothing',
-      values: [message.n],
-    });
-    if (added.rowCount === 1) await write(tx, [message], started);
+    // Sending both statements together saves a round trip. Such a query has no parameters, and one result for each statement.
+    const text = `begin; insert into handled values (${message.n}) on conflict do nothing`;
+    const [, added] = (await tx.query(text)) as unknown as QueryResult[];
+    if (added?.rowCount === 1) await write(tx, [message], started);
     await tx.query('commit');
   } finally {
     tx.release();
@@ -115,6 +115,7 @@ const writeInTransaction = async (pool: Pool, message: Message, started: number)
 
 export const handleOnce = async (workload: Workload, pool: Pool, message: Message): Promise<void> => {
   const started = await callOut(workload, message);
-  if (waits(workload) || workload.slots !== undefined) await writeInTransaction(pool, message, started);
+  const needsTransaction = waits(workload) || workload.slots !== undefined;
+  if (needsTransaction && !workload.isOneStatement) await writeInTransaction(pool, message, started);
   else await writeOnce(pool, [message], started);
 };

@@ -8,10 +8,12 @@ const modules = {
   'pg-boss': () => import('./pg-boss.js'),
   'graphile-worker': () => import('./graphile-worker.js'),
   'amqplib by hand': () => import('./amqplib.js'),
+  'amqplib by hand, transaction': () => import('./amqplib.js').then(({ withTransaction }) => ({ contender: withTransaction })),
 };
 
 export type ContenderName = keyof typeof modules;
-export const contenderNames = Object.keys(modules) as readonly ContenderName[];
+/** The contenders of most suites. */
+export const contenderNames = ['Ordermill', 'Ordermill on PostgreSQL', 'pg-boss', 'graphile-worker', 'amqplib by hand'] as const;
 export const loadContender = async (name: ContenderName): Promise<Contender> => (await modules[name]()).contender;
 
 /** Opens all connections of a pool, so that none is opened during a measurement. */

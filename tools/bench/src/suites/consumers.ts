@@ -4,6 +4,7 @@ import { type ContenderName, contenderNames } from '../queues/contenders.js';
 import { measureTraffic, type Traffic, withTrial } from '../queues/trial.js';
 import { type Bench, compare, type Suite } from '../run.js';
 import { atLeast, atMost, figuresOf, ratios } from '../statistics.js';
+import { ioWithBacklog } from './jobs.js';
 
 /** V8 needs about 10,000 messages to optimize the larger libraries. The second step is shorter for a slow contender. */
 const warmUp = { first: 2_000, second: 8_000, seconds: 6 };
@@ -40,13 +41,13 @@ const race = async <Name extends ContenderName>(
 };
 
 const throughput =
-  (handler: Workload['handler'], aim: number): Suite =>
+  (handler: Workload['handler'], aim: number, names: readonly ContenderName[] = contenderNames): Suite =>
   async (bench) => {
-    const results = await race(bench, contenderNames, { handler }, { count: bench.size });
+    const results = await race(bench, names, { handler }, { count: bench.size });
     const rateOf = (name: ContenderName): number[] => results[name]['messages/s'];
     const better = rateOf('pg-boss').map((rate, round) => Math.max(rate, rateOf('graphile-worker')[round] ?? Number.NaN));
     return [
-      ...contenderNames.flatMap((name) => figuresOf(name, { 'messages/s': rateOf(name) })),
+      ...names.flatMap((name) => figuresOf(name, { 'messages/s': rateOf(name) })),
       atLeast(1, '× the better of pg-boss and graphile-worker', ratios(rateOf('Ordermill'), better)),
       atLeast(1, "× the better of both, with `broker: 'postgres'`", ratios(rateOf('Ordermill on PostgreSQL'), better)),
       atLeast(1, '× graphile-worker', ratios(rateOf('Ordermill'), rateOf('graphile-worker'))),
@@ -62,7 +63,8 @@ const delay =
   (handler: Workload['handler'], rate: number, most: number): Suite =>
   async (bench) => {
     const results = await race(bench, contenderNames, { handler }, { count: bench.size ?? rate * 5, rate });
-    const medianRatios = (name: ContenderName): number[] => ratios(results[name]['ms p50'], results['graphile-worker']['ms p50']);
+    const medianRatios = (name: keyof typeof results): number[] =>
+      ratios(results[name]['ms p50'], results['graphile-worker']['ms p50']);
     return [
       ...contenderNames.flatMap((name) =>
         figuresOf(name, { 'ms p50': results[name]['ms p50'], 'ms p99': results[name]['ms p99'] }),
@@ -85,8 +87,8 @@ const ordered: Suite = async (bench) => {
 /** From the transactions of 16 producers to a handler in another process. */
 export const consumerSuites = {
   fast: throughput('batch', 1),
-  plain: throughput('single', 1.3),
-  io: throughput('io', 1.1),
+  plain: throughput('single', 1.3, [...contenderNames, 'amqplib by hand, transaction']),
+  io: async (bench: Bench) => [...(await throughput('io', 1.1)(bench)), ...(await ioWithBacklog(bench))],
   tail: throughput('tail', 1.1),
   'tail-delay': delay('tail', 40, 3),
   delay: delay('single', 20, 1.5),

@@ -1,8 +1,9 @@
+import { lastRelease } from '../last-release.js';
 import { reaches } from '../load.js';
 import { countRows, fill, type Queue, withProducer, withTurns } from '../queues/stored-queue.js';
 import { commitAll, untilRows } from '../queues/trial.js';
 import { compare, type Suite } from '../run.js';
-import { atMost, figuresOf, median, ratios } from '../statistics.js';
+import { atMost, figuresOf, median, ratios, unpublished } from '../statistics.js';
 
 const newTenants = 30;
 /** The number of the busy tenant's first job. Lower numbers belong to the new tenants. */
@@ -22,8 +23,9 @@ export const fairness: Suite = async (bench) => {
     added.set(queue, total);
     return { ms: await measureWait(queue) };
   };
-  const queues = { small: ours, large: ours, 'pg-boss, small': boss, 'pg-boss, large': boss };
-  const results = await withTurns(bench, queues, measure, async (turns) => {
+  const released = bench.lastRelease && { 'released, large': { ...ours, release: lastRelease } };
+  const queues = { small: ours, large: ours, ...released, 'pg-boss, small': boss, 'pg-boss, large': boss };
+  const results = await withTurns(bench, queues as Required<typeof queues>, measure, async (turns) => {
     for (const warmUp of Object.values(turns)) await warmUp();
     return compare(bench, turns);
   });
@@ -35,6 +37,9 @@ export const fairness: Suite = async (bench) => {
       [`ms behind ${count} jobs`]: results['pg-boss, large'].ms,
     }),
     atMost(2, `× the wait behind 100 jobs, with ${count}`, ratios(results.large.ms, results.small.ms)),
+    ...unpublished(
+      released ? [atMost(1, `× the wait of ${lastRelease}`, ratios(results.large.ms, results['released, large'].ms))] : [],
+    ),
   ];
 };
 

@@ -1,4 +1,6 @@
 import { lastRelease } from '../last-release.js';
+import { concurrency, type Workload } from '../queues/contender.js';
+import { delayAnswers } from '../queues/distance.js';
 import { clear, fill, type Queue, type QueueOptions, withTurns } from '../queues/stored-queue.js';
 import { takeEffects, untilRows } from '../queues/trial.js';
 import { type Bench, compare, type Suite } from '../run.js';
@@ -13,26 +15,25 @@ const defaultJobs = 3_000;
 /** The speed of a virtual machine drifts within seconds, so many short rounds compare better than a few long ones. */
 const shortRoundsPerRound = 3;
 
+const ours = { ...backlog, contender: 'Ordermill on PostgreSQL' } as const;
+const boss = { ...backlog, contender: 'pg-boss' } as const;
+const byHand = { ...backlog, contender: 'amqplib by hand' } as const;
+/** Contenders that are compared take their turns close to each other. */
+const jobQueues = {
+  'Ordermill, TypeORM': { ...ours, client: 'typeorm' },
+  Ordermill: ours,
+  'pg-boss': boss,
+  'Ordermill, `priorityBy`': { ...ours, feature: 'priority' },
+  'Ordermill, `trackJobs`': { ...ours, feature: 'tracking' },
+  'Ordermill, `group`': { ...ours, feature: 'group' },
+  'pg-boss, `groupConcurrency`': { ...boss, feature: 'group' },
+  'Ordermill, `onBatch`': { ...batches, contender: ours.contender },
+  'pg-boss, batches': { ...batches, contender: boss.contender },
+} as const;
+
 /** The rates of workers with and without the options of a job queue, against pg-boss with the same work. */
 export const jobs: Suite = async (bench) => {
-  const ours = { ...backlog, contender: 'Ordermill on PostgreSQL' } as const;
-  const boss = { ...backlog, contender: 'pg-boss' } as const;
-  // Contenders that are compared take their turns close to each other.
-  const { checks, compareRates } = await race(
-    bench,
-    {
-      'Ordermill, TypeORM': { ...ours, client: 'typeorm' },
-      Ordermill: ours,
-      'pg-boss': boss,
-      'Ordermill, `priorityBy`': { ...ours, feature: 'priority' },
-      'Ordermill, `trackJobs`': { ...ours, feature: 'tracking' },
-      'Ordermill, `group`': { ...ours, feature: 'group' },
-      'pg-boss, `groupConcurrency`': { ...boss, feature: 'group' },
-      'Ordermill, `onBatch`': { ...batches, contender: ours.contender },
-      'pg-boss, batches': { ...batches, contender: boss.contender },
-    },
-    ['Ordermill', 'Ordermill, `trackJobs`', 'Ordermill, `group`'],
-  );
+  const { checks, compareRates } = await race(bench, jobQueues, ['Ordermill', 'Ordermill, `trackJobs`', 'Ordermill, `group`']);
   return [
     ...checks,
     atLeast(1, '× pg-boss, without options', compareRates('Ordermill', 'pg-boss')),
@@ -53,10 +54,60 @@ export const jobs: Suite = async (bench) => {
 export const drain: Suite = async (bench) => {
   const { checks, compareRates } = await race(
     bench,
-    { Ordermill: { ...backlog, contender: 'Ordermill' }, 'amqplib by hand': { ...backlog, contender: 'amqplib by hand' } },
+    { Ordermill: { ...backlog, contender: 'Ordermill' }, 'amqplib by hand': byHand },
     ['Ordermill'],
   );
   return [...checks, figure('× amqplib by hand', compareRates('Ordermill', 'amqplib by hand'))];
+};
+
+/** The contenders of `jobs` and `drain`, with a database in another zone. */
+export const distant: Suite = async (bench) => {
+  const contenders = {
+    'pg-boss, one statement': { ...boss, isOneStatement: true },
+    ...jobQueues,
+    'Ordermill on RabbitMQ': { ...backlog, contender: 'Ordermill' },
+    'amqplib by hand': byHand,
+    'amqplib by hand, one statement': { ...byHand, isOneStatement: true },
+  } as const;
+  const { rates, compareRates } = await race(bench, contenders, [], { isDistant: true });
+  return [
+    ...rates,
+    atLeast(1.2, '× pg-boss, without options', compareRates('Ordermill', 'pg-boss')),
+    atLeast(
+      1.2,
+      '× pg-boss with `groupConcurrency`, with `group`',
+      compareRates('Ordermill, `group`', 'pg-boss, `groupConcurrency`'),
+    ),
+    atLeast(1.2, '× pg-boss, with `trackJobs`', compareRates('Ordermill, `trackJobs`', 'pg-boss')),
+    atLeast(1.2, '× pg-boss, with `priorityBy`', compareRates('Ordermill, `priorityBy`', 'pg-boss')),
+    atLeast(
+      1.2,
+      '× pg-boss with one transaction per batch, with `onBatch`',
+      compareRates('Ordermill, `onBatch`', 'pg-boss, batches'),
+    ),
+    atLeast(1.2, '× amqplib by hand, on RabbitMQ', compareRates('Ordermill on RabbitMQ', 'amqplib by hand')),
+    figure('× pg-boss, with TypeORM', compareRates('Ordermill, TypeORM', 'pg-boss')),
+    figure('× pg-boss with one statement and no transaction', compareRates('Ordermill', 'pg-boss, one statement')),
+  ];
+};
+
+/** The handlers of `io`, without producers that compete for the CPU. */
+export const ioWithBacklog: Suite = async (bench) => {
+  const contenders = {
+    'Ordermill, backlog': { ...backlog, contender: 'Ordermill' },
+    'amqplib by hand, backlog': byHand,
+    'Ordermill on PostgreSQL, backlog': ours,
+    'pg-boss, backlog': boss,
+  } as const;
+  const { rates, compareRates } = await race({ ...bench, rounds: 1 }, contenders, [], { handler: 'io', slots: concurrency });
+  return [
+    ...rates.map((check) => ({ ...check, unit: 'messages/s' })),
+    figure('× amqplib by hand, with a stored backlog', compareRates('Ordermill, backlog', 'amqplib by hand, backlog')),
+    figure(
+      '× pg-boss, with a stored backlog on PostgreSQL',
+      compareRates('Ordermill on PostgreSQL, backlog', 'pg-boss, backlog'),
+    ),
+  ];
 };
 
 /** Lets the contenders work off a backlog in turns. On request, those in `alsoReleased` also run with the library of the last release. */
@@ -64,6 +115,7 @@ const race = async <Name extends string>(
   bench: Bench,
   contenders: Readonly<Record<Name, QueueOptions>>,
   alsoReleased: readonly NoInfer<Name>[],
+  forAll: Partial<Workload> = {},
 ) => {
   const names = Object.keys(contenders) as Name[];
   const released = bench.lastRelease ? alsoReleased : [];
@@ -71,7 +123,7 @@ const race = async <Name extends string>(
   const queues = {} as Record<Name, QueueOptions>;
   for (const name of names) {
     if (released.includes(name)) queues[nameInRelease(name)] = { ...contenders[name], release: lastRelease };
-    queues[name] = contenders[name];
+    queues[name] = { ...contenders[name], ...forAll };
   }
   const count = bench.size ?? defaultJobs;
   // Batches are so much faster that the start of the consumer would otherwise be most of the time.
@@ -92,7 +144,8 @@ const race = async <Name extends string>(
     ]);
   };
   const checks = [...names.toSorted().flatMap((name) => figuresOf(name, results[name])), ...released.flatMap(compareWithRelease)];
-  return { checks, compareRates };
+  const rates = names.toSorted().flatMap((name) => figuresOf(name, { 'jobs/s': results[name]['jobs/s'] }));
+  return { checks, rates, compareRates };
 };
 
 /** The clock runs from the start of the consumer, so it includes the sorting of the backlog. */
@@ -100,9 +153,11 @@ const workOff = async (queue: Queue, count: number): Promise<Record<Unit, number
   const { consumer, setup, pool } = queue;
   await fill(queue, count, (n) => ({ n, subject: `tenant-${n % tenants}` }));
   const walBefore = await readWalBytes(queue);
-  await consumer.start(setup);
+  const proxy = setup.isDistant ? await delayAnswers(setup.databaseUrl) : undefined;
+  await consumer.start({ ...setup, databaseUrl: proxy?.url ?? setup.databaseUrl });
   await consumer.during(untilRows(pool, 'effects', count));
   const { startedAt, roundTrips, peakMb } = await consumer.stop();
+  proxy?.close();
   const walBytes = (await readWalBytes(queue)) - walBefore;
   const effects = await takeEffects(queue, count);
   await clear(queue);

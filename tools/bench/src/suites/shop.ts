@@ -7,8 +7,9 @@ import { type RunningShop, type ShopSetup, withShop } from '../shop/shops.js';
 import { atLeast, atMost, type Check, figuresOf, median, ratios, unpublished } from '../statistics.js';
 import { cpuSeconds, memoryMb } from '../usage.js';
 
-const clients = 16;
-const defaultOrders = 600;
+/** Each client mostly waits for its next poll, so fewer would leave a fast machine idle. */
+const clients = 64;
+const defaultOrders = 1_000;
 /** A storefront polls rarely. Single orders are polled often, so that their delay can be measured. */
 const pollMs = { storefront: 50, single: 5 };
 
@@ -18,7 +19,7 @@ export const shop = async (bench: Bench): Promise<readonly Check[]> => {
   const checks: Check[] = [];
   for (const mode of ['separate processes', 'one process'] as const) {
     const setups = { ...listSetups(bench, { mode }), shared: { mode, checkout: repository, isShared: true } };
-    const { current, shared, released, pooled } = await measureShops(bench, setups, 3 * orders, (running) =>
+    const { current, shared, released, pooled } = await measureShops(bench, setups, 2 * orders, (running) =>
       measureLoad(running, orders),
     );
     checks.push(...figuresOf(mode, current));
