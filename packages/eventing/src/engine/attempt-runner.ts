@@ -171,7 +171,7 @@ export class AttemptRunner {
    */
   private async assessFailure(error: unknown, attempt: Attempt, delivery: Delivery, began: number): Promise<AttemptResult> {
     if (attempt.isCommitted) return { type: 'handled' };
-    if (attempt.lapse) return { type: 'not-started' };
+    if (attempt.lapse || attempt.lacksTurn) return { type: 'not-started' };
     if (attempt.heldBack) return { type: 'held-back', handlerCalls: attempt.heldBack };
     const isPermanent = permanentReason(error) !== undefined;
     const retryAfter = this.options.pause && !isPermanent ? retryAfterIn(error) : undefined;
@@ -197,7 +197,8 @@ export class AttemptRunner {
     const attempt = new Attempt(events, (event) => numbers?.get(event) ?? numberOf(message), deadline, this.options);
     const isLastDelivery = message.failedDeliveries >= policy.delays.length && !work.finalReasons;
     attempt.permit = permit;
-    attempt.hasGroupRateLimit = message.onStart !== undefined;
+    // A timer cannot wait between its handlers, because the first may have replaced it.
+    attempt.needsTurnPerHandler = message.onStart !== undefined && !work.isUrgent;
     attempt.reserveNext = first.reserveNext;
     attempt.progress = {
       isLastAttempt: isLastDelivery && numberSinceDelay(message) >= policy.immediateTries,

@@ -54,8 +54,10 @@ export class Attempt {
   heldBack: number | undefined;
   /** Called when the first handler starts. */
   onStart: (() => void) | undefined;
-  /** Under a group's rate limit, handlers that commit separately need a claim each. */
-  hasGroupRateLimit = false;
+  /** Whether each handler that commits separately needs a turn of its group. */
+  needsTurnPerHandler = false;
+  /** Set when a handler was not called for that reason. The attempt does not count as failed. */
+  lacksTurn = false;
   /** While the attempt waits for a free transaction, this function ends the wait. */
   stopWaiting: (() => void) | undefined;
   reserveNext: ReserveNext | undefined;
@@ -119,8 +121,8 @@ export class Attempt {
   /** Call this before a group of handlers that commit together. Throws if a pause or a rate limit prevents any of them from starting. */
   admit(countHandlerCalls: () => number): void {
     const isPaused = !this.hasEntered && this.options.pause?.isPaused === true;
-    const needsNewTurn = this.hasEntered && this.hasGroupRateLimit;
-    if (isPaused || needsNewTurn || this.permit?.covers(countHandlerCalls()) === false) this.holdBack(countHandlerCalls());
+    this.lacksTurn = this.hasEntered && this.needsTurnPerHandler;
+    if (isPaused || this.lacksTurn || this.permit?.covers(countHandlerCalls()) === false) this.holdBack(countHandlerCalls());
   }
 
   /** Call this right before each handler of the group. */

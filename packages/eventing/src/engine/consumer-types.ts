@@ -114,7 +114,8 @@ export interface GroupOptions {
    * - A group's next job is claimed only after the previous one has started. So however high the limit is, one group starts at
    *   most a few hundred jobs per second.
    * - Each part of a failed batch waits for the limit, so finding one bad job among 100 takes up to 15 calls.
-   * - Handlers that match the same event and share its transaction count as one call, and so does a repeat after a database outage.
+   * - Handlers that match the same timer, or that share the transaction of an event, count as one call.
+   * - A call that a database outage has interrupted is repeated without waiting for the limit.
    */
   readonly rateLimit?: RateLimit | undefined;
 }

@@ -7,9 +7,9 @@ import type { RetryAfter } from './retry-after.js';
 export type AttemptResult =
   | { readonly type: 'handled' }
   | { readonly type: 'partly-handled'; readonly remaining: readonly CloudEvent[] }
-  /** The instance stops, the consumer is paused or suspended, the messages have waited for too long, or their claim has lapsed. */
+  /** The instance stops, the consumer is paused or suspended, the messages have waited for too long, their claim has lapsed, or their turn is used. */
   | { readonly type: 'not-started' }
-  /** A pause or a rate limit has prevented this many handler calls. */
+  /** A pause or the rate limit has prevented this many handler calls. */
   | { readonly type: 'held-back'; readonly handlerCalls: number }
   | { readonly type: 'retry-after'; readonly retryAfter: RetryAfter }
   /** Another transaction holds a lock that the attempt needs, or the database is unavailable. */
@@ -60,7 +60,9 @@ export type NextStep =
 export const chooseNextStep = (result: AttemptResult, situation: Situation): NextStep => {
   const { batchSize, failedAttempts, isTurnUsed } = situation;
   const isBatch = batchSize > 1;
-  const split = (size: number): NextStep => ({ type: isTurnUsed ? 'requeue-for-split' : 'split', size });
+  const half = Math.ceil(batchSize / 2);
+  // Under a group's rate limit, each part costs a turn, so halving is cheapest after any failure.
+  const split = (size: number): NextStep => (isTurnUsed ? { type: 'requeue-for-split', size: half } : { type: 'split', size });
   switch (result.type) {
     case 'handled':
       return { type: 'finish' };
@@ -69,7 +71,7 @@ export const chooseNextStep = (result: AttemptResult, situation: Situation): Nex
     case 'not-started':
       return { type: 'requeue', failedAttempts };
     case 'held-back':
-      return isTurnUsed ? { type: 'requeue', failedAttempts } : { type: 'wait-for-permit', handlerCalls: result.handlerCalls };
+      return { type: 'wait-for-permit', handlerCalls: result.handlerCalls };
     case 'retry-after':
       return { type: 'postpone', retryAfter: result.retryAfter };
     case 'outage':
@@ -85,7 +87,7 @@ export const chooseNextStep = (result: AttemptResult, situation: Situation): Nex
       return isBatch ? split(1) : chooseRetry(result, situation);
     case 'failed':
     case 'failed-permanently':
-      return isBatch ? split(Math.ceil(batchSize / 2)) : chooseRetry(result, situation);
+      return isBatch ? split(half) : chooseRetry(result, situation);
   }
 };
 

@@ -3,6 +3,7 @@ import type { AttemptRunner, AttemptRunnerOptions } from './attempt-runner.js';
 import { crashed, type Crashes, maxCrashes } from './crashes.js';
 import { isolate } from './isolation.js';
 import { Outage } from './outage.js';
+import { requeuedForSmallerBatch } from './postponements.js';
 import type { Permit } from './rate-limiter.js';
 import type { TasksInFlight } from './tasks-in-flight.js';
 import { type DecodedTask, maxWaitForSlotMs, type Task } from './tasks.js';
@@ -33,6 +34,8 @@ export class Redeliveries {
     for (const [index, one] of tasks.entries()) {
       const count = counts[index] ?? 0;
       if (typeof count !== 'number') await this.inFlight.finish([one], count);
+      // Under a group's rate limit, the others wait for later turns. They must not form a batch again, which would crash again.
+      else if (one.task.message.isTurnUsed?.()) await this.inFlight.finish([one], requeuedForSmallerBatch(one.task.message, 1));
       else await (count <= 1 ? this.handle([one]) : this.handleSuspect(one, count));
     }
   }

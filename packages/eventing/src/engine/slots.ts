@@ -1,6 +1,6 @@
 import type { CloudEvent } from '../core/event.js';
 import { groupOf } from '../core/extensions.js';
-import { type Processor, release } from '../core/ports.js';
+import { type Processor, release, type Turn } from '../core/ports.js';
 import type { MessageTest } from './attempt.js';
 import { ByteBudget, smallBytes } from './byte-budget.js';
 import { isLate } from './deadline.js';
@@ -81,7 +81,8 @@ export class Slots implements Load {
   private readonly bytes = { waiting: waitingBytes.share(), running: runningBytes.share() };
   private waitingCount = 0;
   private readonly occupied = new Set<Slot>();
-  private readonly runningTurns = new Set<string>();
+  /** The group of each turn that is in a slot, by the turn's id. */
+  private readonly runningTurns = new Map<string, string>();
   /** Subjects that have left `ready` for a slot that is about to become free. See postgres/chain.ts. */
   private readonly reserved = new Map<Slot, { readonly subject: string; readonly expiry: NodeJS.Timeout }>();
   /** Whether a call of `fill` is scheduled, in which case slots must stay free until then. */
@@ -246,7 +247,7 @@ export class Slots implements Load {
       this.occupied.add(slot);
       this.bytes.running.add(slot.bytes);
       const [first] = slot.tasks;
-      if (first?.task.message.turn !== undefined) this.beginTurns(slot);
+      if (first?.task.message.turn) this.beginTurns(slot, first.task.message.turn);
       if (first && batchSize === 1) first.reserveNext = (test) => this.reserveNext(slot, first, test);
       scheduler.run(slot.tasks).then(
         () => this.free(slot),
@@ -258,13 +259,14 @@ export class Slots implements Load {
   private readonly canStart = (subject: string): boolean => !this.isTurnRunning(this.subjects.get(subject)?.[0]?.task);
 
   private isTurnRunning(task: Task | undefined): boolean {
-    return task?.message.turn !== undefined && this.runningTurns.has(task.message.turn);
+    return task?.message.turn !== undefined && this.runningTurns.has(task.message.turn.id);
   }
 
-  /** Under a rate limit, a turn has only this call. So its other messages are released at once, which makes room for other groups. */
-  private beginTurns({ tasks }: Slot): void {
-    for (const { task } of tasks) if (task.message.turn !== undefined) this.runningTurns.add(task.message.turn);
-    if (tasks[0]?.task.message.onStart) this.release((task) => this.isTurnRunning(task));
+  /** The other messages of these turns wait for this slot, unless they should get turns of their own. All turns of a slot have one group. */
+  private beginTurns({ tasks }: Slot, { group, wantedTurns }: Turn): void {
+    for (const { task } of tasks) if (task.message.turn) this.runningTurns.set(task.message.turn.id, group);
+    const running = [...this.runningTurns.values()].filter((other) => other === group).length;
+    if (running < wantedTurns) this.release((task) => task.message.turn?.group === group && this.isTurnRunning(task));
   }
 
   /** Takes the messages for one slot. All slots of the process share the memory budget of one batch, but each can always take one message. */
@@ -342,7 +344,7 @@ export class Slots implements Load {
     const { tasks, subjects, takenAt, bytes } = slot;
     const { prefetch, onSaturation, onFinished } = this.options;
     this.occupied.delete(slot);
-    for (const { task } of tasks) if (task.message.turn !== undefined) this.runningTurns.delete(task.message.turn);
+    for (const { task } of tasks) if (task.message.turn) this.runningTurns.delete(task.message.turn.id);
     this.endReservation(slot);
     onFinished?.(tasks.length, performance.now() - takenAt);
     for (const { task, event } of tasks)

@@ -111,10 +111,12 @@ export class LaneStore extends JobStore {
     this.wasClaimFull = claimed.length >= limit;
     const rows = await this.read(claimed, claim);
     const { group, batchSize } = this.lanes;
-    const hasLimitedBatches = batchSize > 1 && (group?.concurrency ?? group?.rateLimit) !== undefined;
+    // Under a rate limit, every call needs a turn of its own.
+    const wantedTurns = group?.rateLimit ? Infinity : group?.concurrency;
     const jobs = rows.map((row) => {
       const job = this.toJob(Object.assign(row, { was_claimed: Number(reclaimed.includes(row.id)) }), claim);
-      if (hasLimitedBatches && job.message) Object.assign(job.message, { turn: row.turn });
+      if (batchSize > 1 && wantedTurns && job.message)
+        Object.assign(job.message, { turn: { id: row.turn, group: row.group_key, wantedTurns } });
       return this.starts?.follow(job, row.turn) ?? job;
     });
     return { jobs, nextMs: Math.max(0, nextMs ?? Infinity), claimedUpTo: began, overdueMs: 0 };

@@ -48,10 +48,10 @@ const cases: Record<string, readonly [AttemptResult, Partial<Situation>, NextSte
     { batchSize: 5, isTurnUsed: true },
     { type: 'requeue-for-split', size: 3 },
   ],
-  'leaves a second handler to a later turn too': [
-    { type: 'held-back', handlerCalls: 1 },
-    { isTurnUsed: true },
-    { type: 'requeue', failedAttempts: 0 },
+  'also halves such a batch after a timeout': [
+    timedOut,
+    { batchSize: 5, isTurnUsed: true },
+    { type: 'requeue-for-split', size: 3 },
   ],
   'halves a batch after a permanent error': [{ type: 'failed-permanently', error }, { batchSize: 4 }, { type: 'split', size: 2 }],
   'splits a batch that times out into single events': [

@@ -134,4 +134,61 @@ describe('The limits of a consumer whose claims need several handler calls', () 
       expect(services.errors.all).to.deep.equal([]);
     }),
   );
+
+  it(
+    'call all handlers of a timer whose first handler sets it again',
+    withServices(async (services) => {
+      const called: string[] = [];
+      const shop = services.open();
+      const timer = { consumer: 'work', key: 'a', type: 'thing.made', subject: 'a', data: {} };
+      const consumer = shop.consumer('work', { group, transaction: false });
+      consumer.on('thing.made', (_, { transaction }) => transaction((tx) => shop.schedule(tx, { ...timer, inMs: 86_400_000 })));
+      consumer.on('thing.*', () => void called.push('second'));
+      await shop.start();
+      await services.database.transaction((tx) => shop.schedule(tx, { ...timer, inMs: 0 }));
+      await shop.advance(60_000);
+      expect(called).to.deep.equal(['second']);
+    }),
+  );
+
+  it(
+    'handle the jobs of a batch that has crashed one by one, each in its own turn',
+    withServices(async (services) => {
+      const sizes: number[] = [];
+      const shop = services.open();
+      shop.consumer('work', { group }).onBatch('thing.made', (events) => void sizes.push(events.length));
+      await shop.start();
+      await publish(services, shop, ['a9']);
+      await shop.advance(60_000);
+      await publish(services, shop, numbered('a', 3));
+      await until(async () => (await countOf(services, 'jobs where priority is not null')) === 3);
+      // The jobs now have an expired claim, and are counted as if they had been running during an earlier crash too.
+      await services.pool.query(`
+        update eventing.jobs set claim = gen_random_uuid(), claimed_until = now() - interval '1 minute';
+        create function count_crash() returns trigger language plpgsql as 'begin new.tries := 2; return new; end';
+        create function has_run() returns boolean language sql as 'select count(*) < 3 from eventing.jobs';
+        create trigger count_crash before insert on eventing.tries for each row when (not public.has_run()) execute function count_crash()`);
+      await shop.advance(3 * group.rateLimit.perMs);
+      expect(sizes).to.deep.equal([1, 1, 1, 1]);
+    }),
+  );
+
+  it(
+    "use a group's whole concurrency although all its jobs fit into one turn",
+    withServices(async (services) => {
+      const allRun = gate();
+      let calls = 0;
+      const shop = services.open();
+      const options = { group: { by: 'carrier', concurrency: 3 }, batchBy: ['tenant'] };
+      shop.consumer('work', options).onBatch('thing.made', async (events, tx) => {
+        calls += 1;
+        if (calls === 3) allRun.open();
+        await allRun.opened;
+        for (const event of events) await writeEffect(event, tx);
+      });
+      await shop.start();
+      await publish(services, shop, ['a0', 'b0', 'c0'], { carrier: 'north' });
+      expect(await services.effects(3)).to.have.members(['a0', 'b0', 'c0']);
+    }),
+  );
 });
