@@ -31,7 +31,7 @@ if (args[0] === 'start') {
     existsSync(join(DATA_DIR || '.data', folder, 'postgres/cluster/postmaster.pid'));
   const isForRabbitmq = ['eventing', 'topology'].includes(args[0] ?? '') && isRunningIn('rabbitmq');
   const isForEmbedded = isForRabbitmq || (args[0] === 'eventing' && (isRunningIn('.') || Boolean(process.env.DATA_DIR)));
-  const usesLocal = isCheckout && !isForEmbedded && args[0] !== 'backup' && args[0] !== 'restore-queues';
+  const usesLocal = isCheckout && !isForEmbedded && !['backup', 'restore', 'restore-queues'].includes(args[0] ?? '');
   Object.assign(process.env, environment('defaults', usesLocal ? 'local' : 'embedded'));
   noteUnreadDotEnv();
 

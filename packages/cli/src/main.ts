@@ -19,7 +19,7 @@ const runCommand = async (args: readonly string[]): Promise<number> => {
 const readSettingsFor = async (args: readonly string[]): Promise<Readonly<Record<string, string>>> => {
   const isUnset = (name: string): boolean => !process.env[name]?.trim();
   const changesDatabases = args.some((word) => /^(?:eventing|restore-queues)$/i.test(word));
-  if (!changesDatabases && !args.some((word) => /^(?:backup|topology)$/i.test(word))) return {};
+  if (!changesDatabases && !args.some((word) => /^(?:backup|restore|topology)$/i.test(word))) return {};
 
   // Without the project's DATABASE_PREFIX, a command would change the databases of another shop.
   const settings = await readProjectSettings({ isRequired: changesDatabases && isUnset('DATABASE_PREFIX') });

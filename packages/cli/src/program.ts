@@ -23,6 +23,7 @@ import { addEventCommands } from './commands/events.js';
 import { addKeyCommands } from './commands/keys.js';
 import { addOrderCommands } from './commands/orders.js';
 import { addProjectionCommands } from './commands/projections.js';
+import { addRestoreCommand } from './commands/restore.js';
 import { addStartCommand } from './commands/start.js';
 import { addTopologyCommands } from './commands/topology.js';
 import { addUserCommands } from './commands/users.js';
@@ -57,6 +58,7 @@ export const createProgram = (terminal: Terminal): Command => {
   addKeyCommands(program, terminal);
   addTopologyCommands(program, terminal);
   addBackupCommand(program, terminal);
+  addRestoreCommand(program, terminal);
   addEventingCommands(program, terminal);
   addConsoleCommand(program);
   return program;

@@ -4,9 +4,9 @@ import { PassThrough } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { temporaryDirectory } from '@ordermill/testbed';
 import { expect } from 'chai';
-import { findPgDump } from '../src/find-pg-dump.js';
+import { findClient } from '../src/client-programs.js';
 
-describe('findPgDump', () => {
+describe('findClient', () => {
   /** No machine has a real client of this version. */
   const serverVersion = 77;
   let directory: string;
@@ -15,7 +15,10 @@ describe('findPgDump', () => {
   const findAmong = async (...versions: number[]) => {
     const PATH = versions.map((version) => join(directory, String(version))).join(delimiter) || directory;
     const stderr = new PassThrough();
-    const found = await findPgDump(serverVersion, { env: { PATH }, stderr }).then((path) => relative(directory, path), String);
+    const found = await findClient('pg_dump', serverVersion, { env: { PATH }, stderr }).then(
+      (path) => relative(directory, path),
+      String,
+    );
     return { found, warnings: await text(stderr.end()) };
   };
 

@@ -1,12 +1,21 @@
 import { execFile } from 'node:child_process';
-import { rm } from 'node:fs/promises';
+import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { type PrivatePostgres, programOrSkip, repository, startPostgres, temporaryDirectory, until } from '@ordermill/testbed';
+import {
+  type Environment,
+  mainOf,
+  type PrivatePostgres,
+  programOrSkip,
+  startPostgres,
+  startProgram,
+  temporaryDirectory,
+  until,
+} from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';
 
-const script = join(repository, 'docs/guides/operating/restore-in-place.sh');
+const password = `a@b%41'c`;
 
 const addHostObjects = `
   create schema "Host"; create table "Host".users (id int primary key);
@@ -17,20 +26,22 @@ const addHostObjects = `
 
 const addShop = `
   create schema eventing; create table eventing.shared_shop as select 'ordermill' as prefix, 'public' as schema;
+  create table eventing.name_owners (kind text, name text); create table eventing.instances (service text, seen_at timestamptz);
   create table orders (id serial primary key, description citext, customer int references "Host".users);
   insert into orders (description) values ('kettle')`;
 
-describe("The guide's script restore-in-place.sh", () => {
+describe('ordermill restore', () => {
   let directory: string;
+  let folder: string;
   let bin: string;
   let server: PrivatePostgres | undefined;
   let databases = 0;
   let hostUrl: string;
   let shopUrl: string;
 
-  const run = async (program: string, args: readonly string[], DATABASE_URL = ''): Promise<string> => {
-    const env = { PATH: `${bin}:${process.env['PATH']}`, DATABASE_URL };
-    return (await promisify(execFile)(program, args, { cwd: directory, env })).stdout.trim();
+  const run = async (program: string, args: readonly string[]): Promise<string> => {
+    const env = { PATH: `${bin}:${process.env['PATH']}` };
+    return (await promisify(execFile)(program, args, { cwd: folder, env })).stdout.trim();
   };
   const sql = (url: string, text: string): Promise<string> => run('psql', ['--no-psqlrc', '-Atc', text, url]);
   const backUp = (file: string) => run('pg_dump', ['--format=custom', `--file=${file}`, hostUrl]);
@@ -38,16 +49,39 @@ describe("The guide's script restore-in-place.sh", () => {
   /** The whole database as text, without the random key that pg_dump adds. */
   const readState = async (): Promise<string> => (await run('pg_dump', [hostUrl])).replaceAll(/^\\(un)?restrict .*$/gm, '');
 
-  const restore = async (url: string): Promise<void> => {
-    await backUp('present.dump');
-    await run('sh', [script, 'shop.dump', 'present.dump'], url);
+  const start = (DATABASE_URL: string, args: readonly string[], env: Environment = {}) =>
+    startProgram(mainOf('cli'), { PATH: `${bin}:${process.env['PATH']}`, TMPDIR: folder, DATABASE_URL, ...env }, args);
+
+  /** Resolves with the output, or rejects with it. */
+  const restore = async (url: string, flags = ['--in-place', '--yes'], env?: Environment): Promise<string> => {
+    const { exited, stdout, stderr } = start(url, ['restore', join(folder, 'shop.dump'), ...flags], env);
+    if ((await exited) !== 0) throw new Error(stderr());
+    return stdout();
   };
+  const failureOf = (work: Promise<unknown>): Promise<string> => work.then(() => 'it succeeded', String);
+
+  /** Backs up a row that cannot be loaded until the returned client has ended. */
+  const backUpWithGate = async (): Promise<pg.Client> => {
+    await sql(
+      shopUrl,
+      `create function pass() returns boolean language plpgsql as 'begin perform pg_advisory_xact_lock(7); return true; end';
+       create table waiting (id int check (pass())); insert into waiting values (1)`,
+    );
+    await backUp('shop.dump');
+    // The present state has no such row, so only the real restore waits.
+    await sql(shopUrl, 'delete from waiting');
+    const other = new pg.Client(hostUrl).on('error', () => undefined);
+    await other.connect();
+    await other.query('select pg_advisory_lock(7)');
+    return other;
+  };
+  const untilWaiting = () => until(async () => (await sql(hostUrl, 'select count(*) from pg_locks where not granted')) === '1');
 
   /** Also expects that nothing changes. */
   const expectRefusal = async (url: string, ...reasons: string[]): Promise<void> => {
     await sql(shopUrl, `update orders set description = 'toaster'`);
     const state = await readState();
-    const failure = await restore(url).then(() => 'it succeeded', String);
+    const failure = await failureOf(restore(url));
     for (const reason of [...reasons, 'Nothing was changed']) expect(failure).to.contain(reason);
     expect(await readState()).to.equal(state);
   };
@@ -56,14 +90,16 @@ describe("The guide's script restore-in-place.sh", () => {
     bin = dirname(programOrSkip(this, 'initdb'));
     directory = await temporaryDirectory('ordermill-restore-');
     server = await startPostgres(join(directory, 'server'), { bin });
-    await sql(server.url, `create role shop login password 'secret'; create role anon; create role reports`);
+    await sql(server.url, `create role shop login bypassrls password $$${password}$$; create role anon; create role reports`);
   });
   beforeEach(async () => {
     const { url, port } = server as PrivatePostgres;
     databases += 1;
+    folder = join(directory, `the shop's "backups" ${databases}`);
+    await mkdir(folder);
     await sql(url, `create database plan${databases} owner shop`);
     hostUrl = new URL(`plan${databases}`, url).href;
-    shopUrl = `postgres://shop:secret@127.0.0.1:${port}/plan${databases}`;
+    shopUrl = `postgres://shop:${encodeURIComponent(password).replace("'", '%27')}@127.0.0.1:${port}/plan${databases}`;
     await sql(hostUrl, `${addHostObjects}; set role shop; ${addShop}`);
   });
   after(async () => {
@@ -94,7 +130,7 @@ describe("The guide's script restore-in-place.sh", () => {
     );
     const state = await readState();
 
-    await restore(shopUrl);
+    const output = await restore(shopUrl);
     const facts = {
       'the rows are back': `(select description = 'kettle' from orders)`,
       'a dropped view is back': `to_regclass('dropped_since') is not null`,
@@ -103,13 +139,15 @@ describe("The guide's script restore-in-place.sh", () => {
       'a revoked privilege stays revoked': `not has_table_privilege('anon', 'visits', 'select')`,
       'a dropped function is not opened to everybody': `not has_function_privilege('anon', 'secret()', 'execute')`,
       'only the present table is secured': `array(select relname::text from pg_class where relforcerowsecurity) = array['odd. "name"']`,
-      'row-level security is active': `row_security_active('"odd. ""name"""')`,
+      'row-level security is active': `(select relrowsecurity from pg_class where relname = 'odd. "name"')`,
       'the policy stays': `array(select polname from pg_policy) = '{on a.b}'`,
       'the publication stays': `array(select tablename from pg_publication_tables) = '{orders}'`,
     };
     for (const [fact, condition] of Object.entries(facts)) expect(await sql(shopUrl, `select ${condition}`), fact).to.equal('t');
 
-    await run('sh', [script, 'present.dump', 'present.dump'], shopUrl);
+    const [, undo] = /^ {2}ordermill (.*)$/m.exec(output) ?? [];
+    const words = (await run('sh', ['-c', `printf '%s\\n' ${undo} --yes`])).split('\n');
+    expect(await start(shopUrl, words).exited).to.equal(0);
     expect(await readState()).to.equal(state);
   });
 
@@ -130,7 +168,7 @@ describe("The guide's script restore-in-place.sh", () => {
     await sql(shopUrl, 'drop table dropped_since');
 
     await restore(hostUrl);
-    const owners = `select string_agg(tablename || ':' || tableowner, ' ' order by tablename) from pg_tables where schemaname in ('public', 'eventing')`;
+    const owners = `select string_agg(tablename || ':' || tableowner, ' ' order by tablename) from pg_tables where schemaname = 'public' or tablename = 'shared_shop'`;
     expect(await sql(hostUrl, owners)).to.equal('dropped_since:shop exports:reports orders:shop shared_shop:shop');
   });
 
@@ -161,31 +199,82 @@ describe("The guide's script restore-in-place.sh", () => {
   it('refuses the backup of a shop in another schema', async () => {
     await backUp('shop.dump');
     await sql(shopUrl, `update eventing.shared_shop set schema = prefix`);
-    await expectRefusal(shopUrl, 'not the backup of a shop in the schema ordermill');
+    await expectRefusal(shopUrl, 'not the backup of the shop "ordermill" in the schema ordermill');
+    await sql(shopUrl, `update eventing.shared_shop set schema = 'public', prefix = 'staging'`);
+    await expectRefusal(shopUrl, 'not the backup of the shop "staging"');
   });
 
   it("ignores what other sessions create and drop outside the shop's schemas meanwhile", async () => {
-    await sql(hostUrl, 'create table "Host".old (); create table "Host".gate (); grant select on "Host".gate to shop');
-    // Loading a row into this table waits for the gate.
-    await sql(
-      shopUrl,
-      `create function pass() returns boolean language plpgsql as 'begin perform from "Host".gate; return true; end';
-       create table waiting (id int check (pass())); insert into waiting values (1)`,
-    );
-    await backUp('shop.dump');
-    const other = new pg.Client(hostUrl);
-    await other.connect();
-    try {
-      await other.query('create temp table scratch (note text)');
-      await other.query('begin; lock "Host".gate');
-      const interfere = async (): Promise<void> => {
-        await until(async () => (await sql(hostUrl, 'select count(*) from pg_locks where not granted')) === '1');
-        await other.query('drop table scratch, "Host".old; create table "Host".new (); commit');
-      };
-      const [output] = await Promise.all([run('sh', [script, 'shop.dump', 'shop.dump'], shopUrl), interfere()]);
-      expect(output).to.contain('The backup is restored');
-    } finally {
+    await sql(hostUrl, 'create table "Host".old ()');
+    const other = await backUpWithGate();
+    await other.query('create temp table scratch (note text)');
+    const interfere = async (): Promise<void> => {
+      await untilWaiting();
+      await other.query('drop table scratch, "Host".old; create table "Host".new ()');
+    };
+    const [output] = await Promise.all([restore(shopUrl), interfere().finally(() => other.end())]);
+    expect(output).to.contain('the backup is restored');
+  });
+
+  for (const fault of ['Ctrl-C', 'a lost connection', 'a database that no longer answers'])
+    it(`keeps the old state, and says so or how to tell, after ${fault}`, async () => {
+      const other = await backUpWithGate();
+      const state = await readState();
+      const tableId = await sql(hostUrl, 'select tableoid from eventing.shared_shop');
+      const { child, exited, stderr } = start(shopUrl, ['restore', join(folder, 'shop.dump'), '--in-place', '--yes']);
+      const isSilent = fault === 'a database that no longer answers';
+      await untilWaiting();
+      if (isSilent) await other.query(`alter database plan${databases} connection limit 0`);
+      if (fault === 'Ctrl-C') child.kill('SIGINT');
+      else await other.query('select pg_terminate_backend(pid) from pg_locks where not granted');
+      // Without psql, the command asks the database, and waits for the restore's locks.
+      const asking = `select count(*) from pg_stat_activity where wait_event = 'relation'`;
+      if (fault === 'Ctrl-C') await until(async () => (await sql(hostUrl, asking)) === '1');
       await other.end();
-    }
+      expect(await exited).to.equal(fault === 'Ctrl-C' ? 130 : 1);
+      expect(stderr()).to.contain(isSilent ? `still gives ${tableId}` : 'Nothing was changed');
+      expect(await readState()).to.equal(state);
+    });
+
+  it('refuses a file that is cut short, is no backup, or has no shop', async () => {
+    await sql(shopUrl, 'insert into orders (description) select md5(n::text) from generate_series(1, 2000) n');
+    await backUp('shop.dump');
+    const file = join(folder, 'shop.dump');
+    await writeFile(file, (await readFile(file)).subarray(0, -5_000));
+    await expectRefusal(shopUrl, 'cannot be read as a complete backup', 'end of file');
+    await writeFile(file, 'order,amount\n'.repeat(100));
+    await expectRefusal(shopUrl, 'cannot be read as a complete backup');
+    await run('pg_dump', ['--format=custom', '--file=shop.dump', '--schema=public', hostUrl]);
+    await expectRefusal(shopUrl, 'not the backup of a shop in one database');
+    await rm(file);
+    await mkdir(file);
+    await expectRefusal(shopUrl, 'back-up-and-restore.md#separate-databases');
+  });
+
+  it('asks first, and refuses while an instance runs, but not for a heartbeat that a backup has brought back', async () => {
+    await sql(shopUrl, `insert into eventing.instances values ('order', now() + interval '1 hour')`);
+    await backUp('shop.dump');
+    const instance = new pg.Client(shopUrl);
+    await instance.connect();
+    await expectRefusal(shopUrl, 'the shop is running (order)').finally(() => instance.end());
+    expect(await failureOf(restore(shopUrl, ['--in-place']))).to.contain('pass --yes');
+  });
+
+  it('also replaces the schemas that --schema names', async () => {
+    await sql(shopUrl, 'create schema stock; create table stock.items as select 5 as count');
+    await backUp('shop.dump');
+    await sql(shopUrl, 'delete from stock.items');
+    expect(await restore(shopUrl, ['--in-place', '--yes', '--schema=stock'])).to.contain('--undo --schema=stock');
+    expect(await sql(shopUrl, 'table stock.items')).to.equal('5');
+  });
+
+  it('restores into an empty database, but not over a shop or for another prefix', async () => {
+    await run('pg_dump', ['--format=custom', '--file=shop.dump', shopUrl]);
+    await sql(hostUrl, 'create database empty');
+    const empty = new URL('empty', hostUrl).href;
+    expect(await failureOf(restore(empty, [], { DATABASE_PREFIX: 'staging' }))).to.contain('set DATABASE_PREFIX=ordermill');
+    expect(await restore(empty, [], { AMQP_URL: 'amqp://127.0.0.1:1' })).to.contain('#with-rabbitmq');
+    expect(await sql(empty, 'select description from orders')).to.equal('kettle');
+    expect(await failureOf(restore(empty, []))).to.contain('already holds a shop');
   });
 });

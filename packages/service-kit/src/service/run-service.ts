@@ -140,3 +140,6 @@ const runUntil = async (
  */
 export const adviseShopCommands = (dataDir?: string): void =>
   setAdvisedProgram(dataDir === undefined ? 'ordermill eventing' : `DATA_DIR=${JSON.stringify(dataDir)} ordermill eventing`);
+
+/** For the words of a command that a person is advised to run. */
+export const quoteForShell = (word: string): string => (/^[\w@=./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);

@@ -10,5 +10,3 @@ export const writeEnvFile = (path: string, variables: Readonly<Record<string, st
   rmSync(path, { force: true }); // an existing file would keep its mode
   writeFileSync(path, lines.join(''), { mode: 0o600 });
 };
-
-export const quoteForShell = (word: string): string => (/^[\w@=./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);

@@ -1,9 +1,16 @@
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { cleanEnvironment, ExplainedError, listenSettings, readEnvironment, runProcess } from '@ordermill/service-kit';
+import {
+  cleanEnvironment,
+  ExplainedError,
+  listenSettings,
+  quoteForShell,
+  readEnvironment,
+  runProcess,
+} from '@ordermill/service-kit';
 import { checkOwnServices } from '../own-services.js';
-import { quoteForShell, writeEnvFile } from '../processes/env-file.js';
+import { writeEnvFile } from '../processes/env-file.js';
 import { print } from '../processes/output.js';
 import { keepPort } from '../processes/ports.js';
 import { runProcesses } from '../processes/run-processes.js';

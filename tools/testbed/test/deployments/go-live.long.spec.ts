@@ -1,4 +1,3 @@
-import { join } from 'node:path';
 import { expect } from 'chai';
 import pg from 'pg';
 import { type Environment, eventually, until } from '../../src/index.js';
@@ -77,7 +76,7 @@ describe('A production shop that follows "Go live", with a private CA, one datab
     await shop.stop();
 
     await shop.fillIn({ DATABASE_URL: shop.directUrl('restored') });
-    await shop.runWithSettings(await readBlock(backupGuide, 'pg_restore'), { PGSSLROOTCERT: join(shop.cwd, 'ca.pem') });
+    await shop.runWithSettings(await readBlock(backupGuide, 'ordermill restore shop.dump\n'));
     const orders = (await readHistories()).map(({ id }) => id);
     expect(orders).to.include(open).and.have.length.above(9);
     await shop.fillIn({ DATABASE_URL: shop.pooledUrl('restored') });
