@@ -1,4 +1,4 @@
-// Names of the first release. docs/upgrading/changes-from-the-first-release.md says what replaces those that were removed.
+// Names of the first release. tools/releases/c1d40ef/upgrading.md says what replaces those that were removed.
 
 export {
   /** @deprecated Use `CausalEvent`. */

@@ -23,6 +23,7 @@ const pages = async (): Promise<readonly string[]> => {
     ...(await readdir(root)),
     ...docs.map((name) => `docs/${name}`),
     ...withReadme.map((folder) => `${folder}/README.md`),
+    ...(await listFolder('tools/releases')).map((folder) => `${folder}/upgrading.md`),
   ];
   return all.filter((path) => path.endsWith('.md') && existsSync(join(root, path)));
 };
@@ -57,6 +58,9 @@ const sources = async (): Promise<readonly string[]> => {
 /** Named by the messages, alerts, dashboard and chart values of releases that people still run. A guide that moved leaves a short page here. */
 const releasedAddresses = [
   'docs/upgrading.md',
+  'docs/upgrading.md#a-shop-that-080-left-half-started',
+  'docs/upgrading/changes-from-the-first-release.md',
+  'docs/upgrading/from-0.8.md#a-shop-that-080-left-half-started',
   'docs/guides/card-payments.md#disputes',
   'docs/guides/card-payments.md#stopped-refunds',
   'docs/guides/change-a-queue.md',
@@ -87,8 +91,8 @@ const releasedAddresses = [
   'docs/scale.md#replicas',
 ];
 
-/** Guides live in folders, so a page directly in `docs/guides` only points to the new address. */
-const hasMoved = (address: string): boolean => dirname(address) === 'docs/guides';
+/** A page directly in one of these folders only points to its new address. */
+const hasMoved = (address: string): boolean => ['docs/guides', 'docs/upgrading'].includes(dirname(address));
 
 describe('The documentation', () => {
   it('has only valid links', async () => {
@@ -105,7 +109,7 @@ describe('The documentation', () => {
   it('has every page and heading that a message, an alert or a comment names', async () => {
     const broken: string[] = [];
     for (const file of await sources()) {
-      for (const [address] of (await read(file)).matchAll(/\bdocs\/[\w/-]+\.md(#[\w-]+)?/g)) {
+      for (const [address] of (await read(file)).matchAll(/\b(?:docs|tools\/releases)\/[\w./-]+\.md(#[\w-]+)?/g)) {
         if (!(await exists(address)) || hasMoved(address)) broken.push(`${file}: ${address}`);
       }
     }
@@ -123,6 +127,13 @@ describe('The documentation', () => {
     const unlisted = new Set(['docs/README.md', ...releasedAddresses.filter(hasMoved).map((address) => address.split('#')[0])]);
     const manual = (await pages()).filter((page) => page.startsWith('docs/') && !unlisted.has(page));
     expect(manual.filter((page) => !isLinked(page))).to.deep.equal([]);
+  });
+
+  it('links the page of every older release from Upgrading, or from the page of another release', async () => {
+    const older = (await pages()).filter((page) => /^tools\/releases\/.+\/upgrading\.md$/.test(page));
+    const texts = await Promise.all(['docs/upgrading.md', ...older].map(read));
+    expect(older).to.have.length.above(0);
+    for (const page of older) expect(texts.join(), page).to.include(page.slice('tools/releases'.length));
   });
 
   it('lists every package once in the README of packages/', async () => {

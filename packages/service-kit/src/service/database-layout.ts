@@ -128,7 +128,7 @@ const checkSchema = (recorded: string, { schema, hasService, usedSchemas, seesUs
   const tables = usedSchemas.length === 0 ? 'no tables yet' : `tables in "${usedSchemas.join('" and "')}"`;
   throw new OtherShop(
     `The shop has recorded the schema "${recorded}", but it has ${tables}, and the search_path of the role begins with ` +
-      `"${schema ?? ''}". To repair the shop, see docs/upgrading/from-0.8.md#a-shop-that-080-left-half-started`,
+      `"${schema ?? ''}". To repair the shop, see tools/releases/0.8.0/upgrading.md#a-shop-that-080-left-half-started`,
   );
 };
 

@@ -146,7 +146,7 @@ describe('A shop in one database', () => {
       await run(`update eventing.shared_shop set schema = 'public'`);
       for (const at of [url, withSearchPath('shop')])
         expect(await failureOf(() => start(undefined, shared, at))).to.match(
-          /tables in "shop".*docs\/upgrading\/from-0\.8\.md#a-shop-that-080-left-half-started/,
+          /tables in "shop".*tools\/releases\/0\.8\.0\/upgrading\.md#a-shop-that-080-left-half-started/,
         );
       expect(await run(`select from pg_tables where schemaname = 'public'`)).to.deep.equal([]);
     });

@@ -53,7 +53,7 @@ describe('The shop after an update', () => {
     const restarted = await startShop(repository, env);
     await restarted.end('SIGTERM');
     expect(restarted.output()).to.not.include('was not applied');
-    // As docs/upgrading/from-0.1.md says, there is no way back to c1d40ef.
+    // As tools/releases/dc502a1/upgrading.md says, there is no way back to c1d40ef.
     expect(await startShop(unpackRelease('c1d40ef'), env).catch(String)).to.include('already exists');
   });
 });

@@ -17,7 +17,7 @@ import { guard } from '../guard.js';
 
 export const repository = fileURLToPath(new URL('../../../../../', import.meta.url));
 
-/** Has one folder for each release, with its record and its dumps, and the checksums of the records. */
+/** Has one folder for each release, with its record, its dumps and its page on upgrading, and the checksums of the records. */
 export const recordsDirectory = join(repository, 'tools/releases');
 
 const checksums = 'SHA256SUMS';
@@ -51,13 +51,16 @@ export const addRecord = (directory: string, release: string, files: Readonly<Re
   }
 };
 
-/** The stored files that were changed, added or removed after their release. Dumps are left out, because they follow their scenarios. */
+/**
+ * The stored files that were changed, added or removed after their release. The dumps and the page on upgrading are no part of a record,
+ * because dumps follow their scenarios, and the page is written once the next release exists.
+ */
 export const changedRecords = (directory: string): readonly string[] => {
   const listed = new Map(listedIn(directory).map((line) => [storedPathOf(pathIn(line)), line]));
   const found = readdirSync(directory, { withFileTypes: true })
     .filter((entry) => entry.isDirectory())
     .flatMap(({ name }) => readdirSync(join(directory, name)).map((file) => `${name}/${file}`))
-    .filter((path) => !path.endsWith('/dumps'));
+    .filter((path) => !path.endsWith('/dumps') && !path.endsWith('/upgrading.md'));
   const isAsReleased = (path: string): boolean => {
     const line = listed.get(path);
     return line !== undefined && found.includes(path) && line === checksumOf(directory, pathIn(line));

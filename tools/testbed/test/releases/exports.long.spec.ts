@@ -26,8 +26,8 @@ describe('This version', () => {
     });
 
   // 7b4b303 broke programs of c1d40ef, and no version can have the types of both.
-  it('exports the names of c1d40ef, but those that docs/upgrading/changes-from-the-first-release.md replaces', () => {
-    const guide = readFileSync(join(repository, 'docs/upgrading/changes-from-the-first-release.md'), 'utf8');
+  it('exports the names of c1d40ef, but those that tools/releases/c1d40ef/upgrading.md replaces', () => {
+    const guide = readFileSync(join(repository, 'tools/releases/c1d40ef/upgrading.md'), 'utf8');
     const table = /These have no alias:\n\n(.+?)\n\n/s.exec(guide)?.[1] ?? '';
     const replaced = table.split('\n').flatMap((row) => {
       const [, entry = '', names = ''] = row.split('|');

@@ -37,6 +37,11 @@ describe('Records of releases', () => {
     expect(changedRecords(directory)).to.deep.equal([]);
   });
 
+  it('stay when the page on upgrading is added beside them', () => {
+    writeFileSync(join(directory, '1.0.0/upgrading.md'), '# Upgrading from 1.0.0');
+    expect(changedRecords(directory)).to.deep.equal([]);
+  });
+
   it('cannot be written again, even after their folder was deleted', () => {
     expect(() => addRecord(directory, '1.0.0', { a: 'other' })).to.throw('never changes');
     rmSync(join(directory, '1.0.0'), { recursive: true });
