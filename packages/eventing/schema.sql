@@ -170,7 +170,7 @@ create index jobs_timers_due on eventing.jobs (consumer, due, id) where (key is 
 create index jobs_timers_subject on eventing.jobs (subject) where (key is not null);
 create index jobs_turn on eventing.jobs (consumer, group_key) where (turn is not null);
 
--- Only for instances of 0.3.0: rows that make them claim. A trigger forwards their new lanes to `eventing.group_lanes`.
+-- Only for instances of an older release, during a rolling update.
 create table eventing.lanes (
   consumer text not null,
   group_key text not null,
