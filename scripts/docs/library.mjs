@@ -15,6 +15,13 @@ const first = [
   'EventConsumerWithoutTransaction',
 ];
 
+/** Types that only help the compiler to derive others. Users meet them in their editor, which shows the JSDoc. */
+const helperTypes = `
+  BeginSaga DataToHandle DataToPublish EventSchemas EventToPublish ExtensionValues InputOf JobStatusOf KnownPattern NewEventOf
+  NewTimerOf OutputOf PatternMatches SagaTypes SchemaIssue SchemaOf SchemaResult Schemas StateToRead StateToStore StrictConsumer
+  StrictConsumerWithoutTransaction StrictEventing StrictSaga TimerToSchedule TypesOf
+`.split(/\s+/);
+
 /** @type {(page: string) => string} */
 export const updateLibrary = (page) => {
   const files = namedExports('index.ts');
@@ -27,7 +34,7 @@ export const updateLibrary = (page) => {
   return withBlocks(page, {
     service: sections(first),
     clients: clients.join('\n\n'),
-    types: sections([...files.keys()].filter((name) => !first.includes(name)).toSorted()),
+    types: sections([...files.keys()].filter((name) => !first.includes(name) && !helperTypes.includes(name)).toSorted()),
   });
 };
 
