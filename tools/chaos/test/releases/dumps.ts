@@ -51,7 +51,7 @@ export const inherit = async <Notes>(scenario: Scenario<Notes>, release: string,
   const path = dumpPath(scenario, release);
   if (existsSync(path)) return restoreDump(gunzipSync(await readFile(path)).toString(), servers.databaseUrl) as Promise<Notes>;
   if (release === previousRelease) return scenario.leave(release, servers);
-  throw new Error(`${path} is missing. See docs/guides/contributing/release.md#dumps-of-releases.`);
+  throw new Error(`${path} is missing. See tools/releases/README.md#dumps-of-releases.`);
 };
 
 /** How long ago the release seems to have stopped. Its leases have expired by then, but no retention or payment period has. */
