@@ -47,7 +47,7 @@ export const updateEventSourcing = (page) => {
   const rows = [...new Set(others.map(([, path]) => path))]
     .toSorted()
     .map((path) => [
-      `[${path}](../../packages/eventing/src/${path})`,
+      `[${path}](src/${path})`,
       others.flatMap(([name, file]) => (file === path ? code(name) : [])).join(', '),
     ]);
   return withBlocks(page, { ...Object.fromEntries(blocks), others: table(['file', 'names'], rows) });

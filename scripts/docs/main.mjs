@@ -17,7 +17,7 @@ if (!values.check && !values['no-build']) await bootstrap({ directories: [join(r
 const pages = {
   'docs/flow.md': (await import('./flow.mjs')).updateFlow,
   'docs/reference/commands.md': (await import('./commands.mjs')).updateCommands,
-  'docs/reference/event-sourcing.md': (await import('./event-sourcing.mjs')).updateEventSourcing,
+  'packages/eventing/event-sourcing.md': (await import('./event-sourcing.mjs')).updateEventSourcing,
   'docs/reference/library.md': (await import('./library.mjs')).updateLibrary,
   'docs/reference/limits.md': (await import('./limits.mjs')).updateLimits,
   'docs/reference/metrics.md': (await import('./metrics.mjs')).updateMetrics,

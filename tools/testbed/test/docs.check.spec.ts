@@ -23,6 +23,7 @@ const pages = async (): Promise<readonly string[]> => {
     ...(await readdir(root)),
     ...docs.map((name) => `docs/${name}`),
     ...withReadme.map((folder) => `${folder}/README.md`),
+    'packages/eventing/event-sourcing.md',
     ...(await listFolder('tools/releases')).map((folder) => `${folder}/upgrading.md`),
   ];
   return all.filter((path) => path.endsWith('.md') && existsSync(join(root, path)));
