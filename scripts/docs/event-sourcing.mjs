@@ -46,9 +46,6 @@ export const updateEventSourcing = (page) => {
   const others = [...files].filter(([name]) => !Object.values(described).flat().includes(name));
   const rows = [...new Set(others.map(([, path]) => path))]
     .toSorted()
-    .map((path) => [
-      `[${path}](src/${path})`,
-      others.flatMap(([name, file]) => (file === path ? code(name) : [])).join(', '),
-    ]);
+    .map((path) => [`[${path}](src/${path})`, others.flatMap(([name, file]) => (file === path ? code(name) : [])).join(', ')]);
   return withBlocks(page, { ...Object.fromEntries(blocks), others: table(['file', 'names'], rows) });
 };
