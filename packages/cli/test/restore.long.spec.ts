@@ -211,8 +211,9 @@ describe('ordermill restore', () => {
     const interfere = async (): Promise<void> => {
       await untilWaiting();
       await other.query('drop table scratch, "Host".old; create table "Host".new ()');
+      await other.end();
     };
-    const [output] = await Promise.all([restore(shopUrl), interfere().finally(() => other.end())]);
+    const [output] = await Promise.all([restore(shopUrl), interfere()]);
     expect(output).to.contain('the backup is restored');
   });
 
@@ -254,9 +255,10 @@ describe('ordermill restore', () => {
   it('asks first, and refuses while an instance runs, but not for a heartbeat that a backup has brought back', async () => {
     await sql(shopUrl, `insert into eventing.instances values ('order', now() + interval '1 hour')`);
     await backUp('shop.dump');
-    const instance = new pg.Client(shopUrl);
+    const instance = new pg.Client(shopUrl).on('error', () => undefined);
     await instance.connect();
-    await expectRefusal(shopUrl, 'the shop is running (order)').finally(() => instance.end());
+    await expectRefusal(shopUrl, 'the shop is running (order)');
+    await instance.end();
     expect(await failureOf(restore(shopUrl, ['--in-place']))).to.contain('pass --yes');
   });
 

@@ -12,10 +12,10 @@ end $$;`;
 
 /** Names an object. A trigger or a policy counts as part of its table's schema. Another session may have dropped the object meanwhile. */
 const defineIdentify = String.raw`
-create function pg_temp.identify(catalog oid, id oid, part int, out kind text, out name text, out schema text) language plpgsql as $$ begin
+create function pg_temp.identify(catalog oid, id oid, sub_id int, out kind text, out name text, out schema text) language plpgsql as $$ begin
   select replace(o.type, 'statistics object', 'statistics'), o.identity,
     coalesce(o.schema, case when cardinality(object_names) > 1 then quote_ident(object_names[1]) end)
-  into kind, name, schema from pg_identify_object(catalog, id, part) o, pg_identify_object_as_address(catalog, id, part);
+  into kind, name, schema from pg_identify_object(catalog, id, sub_id) o, pg_identify_object_as_address(catalog, id, sub_id);
 exception when internal_error then return;
 end $$;`;
 
@@ -80,12 +80,12 @@ end $$;`;
 
 /**
  * The access rules assume PostgreSQL's own defaults, so this revokes what ALTER DEFAULT PRIVILEGES has granted, and turns row-level security
- * off. By default everybody may use a routine or type, but one that only the backup has gets no rules, so it stays closed.
+ * off. By default everybody may use a routine or type, but one that only the backup has gets no rules, so it is not granted to PUBLIC.
  */
 const resetAccessToDefaults = String.raw`
 select format('revoke all on %s %s from %s', target, name, string_agg(coalesce(nullif(grantee, 0)::regrole::text, 'public'), ', ')),
   format('grant all on %s %s to %s', target, name, owner),
-  case when target <> 'table' and (:'has_own_rules'::boolean or name in (select name from old_contents))
+  case when target <> 'table' and (:'rules_are_from_dump'::boolean or name in (select name from old_contents))
     then format('grant all on %s %s to public', target, name) end
 from contents join (values ('pg_class', 'table'), ('pg_proc', 'routine'), ('pg_type', 'type')) t (catalog, target) on classid = catalog::regclass,
   aclexplode(pg_temp.read_column(catalog::regclass, objid, 'acl')::aclitem[])

@@ -5,7 +5,6 @@ import { devNull, tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { CommandFailure, confirm, type Terminal, warn } from '@ordermill/console/cli';
-import { isAlive } from '@ordermill/eventing/internal';
 import { databaseNameOf, quoteForShell } from '@ordermill/service-kit';
 import { findClient, runClient } from '../client-programs.js';
 import { dumpDatabase, poolerRefusal } from '../commands/backup.js';
@@ -88,12 +87,12 @@ const restoreInPlace = async (job: Restore): Promise<void> => {
   const question = `Replace everything in the schemas ${schemas.join(', ')} of ${host}${pathname} with ${file}?`;
   if (!job.yes && !(await confirm(terminal, question))) throw new CommandFailure('the restore was not confirmed');
 
-  const present = join(dirname(file), `before-restore-${new Date().toISOString().replaceAll(':', '-')}.dump`);
-  if (existsSync(present)) throw new CommandFailure(`${present} already exists`);
-  await dumpDatabase(url, await inspectDumpSource(url), present, terminal);
+  const presentDump = join(dirname(file), `before-restore-${new Date().toISOString().replaceAll(':', '-')}.dump`);
+  if (existsSync(presentDump)) throw new CommandFailure(`${presentDump} already exists`);
+  await dumpDatabase(url, await inspectDumpSource(url), presentDump, terminal);
   const undo = [
     'restore',
-    present,
+    presentDump,
     '--undo',
     ...(job.direct ? ['--direct'] : []),
     ...(job.schema ?? []).map((name) => `--schema=${name}`),
@@ -103,12 +102,15 @@ const restoreInPlace = async (job: Restore): Promise<void> => {
   );
 
   const inSchemas = { ...job, psql, schemas };
-  await replaceSchemas(inSchemas, { dump: present, rules: present, isTrial: true }).catch((cause: unknown) => {
-    throw new CommandFailure(`the trial restore of ${present} failed, so there would be no undo: ${(cause as Error).message}`);
+  await replaceSchemas(inSchemas, { dump: presentDump, rules: presentDump, isTrial: true }).catch((cause: unknown) => {
+    throw new CommandFailure(
+      `the trial restore of ${presentDump} failed, so there would be no undo: ${(cause as Error).message}`,
+    );
   });
   await refuseRunningShop(url);
-  // The access rules come from the present state, so that a role that was shut out after the backup stays out.
-  const replacing = replaceSchemas(inSchemas, { dump: file, rules: job.undo ? file : present, isTrial: false });
+  // The access rules come from the present state, so that a role that was shut out after the backup stays out. An undo takes
+  // them from its file instead, because the restore has removed the rules of the objects that the backup lacked.
+  const replacing = replaceSchemas(inSchemas, { dump: file, rules: job.undo ? file : presentDump, isTrial: false });
   await replacing.catch((error: unknown) => throwUnlessCommitted(error, url, shop.tableId));
 };
 
@@ -131,7 +133,7 @@ const replaceSchemas = async (
       ...files,
       schemas: JSON.stringify(job.schemas),
       is_trial: isTrial,
-      has_own_rules: dump === rules,
+      rules_are_from_dump: dump === rules,
       ON_ERROR_STOP: 1,
     };
     const settings = Object.entries(variables).map(([name, value]) => `--set=${name}=${value}`);
@@ -165,7 +167,7 @@ const readShopOfBackup = async (job: Restore): Promise<Shop> => {
   throw new CommandFailure(`${job.file} is not the backup of a shop in one database. See ${guide}#separate-databases`);
 };
 
-/** Waits for a restore in place that the server is still running, because that has locked the table. */
+/** Reads the shop's record. This blocks while the server still runs a restore in place, which has locked the table. */
 const readShop = async (url: string): Promise<Shop | undefined> => {
   if (!(await hasTable(url, 'eventing.shared_shop'))) return undefined;
   const [shop] = await query<Shop>(url, 'select prefix, schema, tableoid::text as "tableId" from eventing.shared_shop');
@@ -180,13 +182,13 @@ const refuseRunningShop = async (url: string): Promise<void> => {
   if (!(await hasTable(url, 'eventing.instances'))) return;
   const running = await query<{ service: string }>(
     url,
-    `select distinct service from eventing.instances where ${isAlive}
+    `select distinct service from eventing.instances where seen_at > now() - interval '30 seconds'
        and exists (select from pg_stat_activity where datname = current_database() and usename is not null and pid <> pg_backend_pid())`,
   );
   if (running.length === 0) return;
   const services = running.map(({ service }) => service).join(', ');
   throw new CommandFailure(
-    `the shop is running (${services}). Stop all its instances. One that was killed counts for 30 more seconds`,
+    `the shop is running (${services}). Stop all its instances. One that was killed appears to run for 30 more seconds`,
   );
 };
 

@@ -7,7 +7,7 @@ import type { RetryAfter } from './retry-after.js';
 export type AttemptResult =
   | { readonly type: 'handled' }
   | { readonly type: 'partly-handled'; readonly remaining: readonly CloudEvent[] }
-  /** The instance stops, the consumer is paused or suspended, the messages have waited for too long, their claim has lapsed, or their turn is used. */
+  /** The instance stops, the consumer is paused or suspended, the messages have waited for too long, their claim has lapsed, or a handler needs a new claim. */
   | { readonly type: 'not-started' }
   /** A pause or the rate limit has prevented this many handler calls. */
   | { readonly type: 'held-back'; readonly handlerCalls: number }
@@ -62,7 +62,8 @@ export const chooseNextStep = (result: AttemptResult, situation: Situation): Nex
   const isBatch = batchSize > 1;
   const half = Math.ceil(batchSize / 2);
   // Under a group's rate limit, each part costs a turn, so halving is cheapest after any failure.
-  const split = (size: number): NextStep => (isTurnUsed ? { type: 'requeue-for-split', size: half } : { type: 'split', size });
+  const split = (usualSize: number): NextStep =>
+    isTurnUsed ? { type: 'requeue-for-split', size: half } : { type: 'split', size: usualSize };
   switch (result.type) {
     case 'handled':
       return { type: 'finish' };

@@ -219,7 +219,7 @@ export class Slots implements Load {
     this.ready[next.task.work.isUrgent ? 'timers' : 'events'].push(subject);
   }
 
-  /** Messages that arrive in one turn of the event loop share a batch. */
+  /** Messages that arrive in one iteration of the event loop share a batch. */
   private scheduleFill(): void {
     if (this.options.batchSize === 1) return this.fill();
     if (!this.isFillPending) setImmediate(this.fillNow);
@@ -262,7 +262,7 @@ export class Slots implements Load {
     return task?.message.turn !== undefined && this.runningTurns.has(task.message.turn.id);
   }
 
-  /** The other messages of these turns wait for this slot, unless they should get turns of their own. All turns of a slot have one group. */
+  /** The leftovers of these turns wait for this slot, but are released if their group runs fewer turns than it could. A slot has one group. */
   private beginTurns({ tasks }: Slot, { group, wantedTurns }: Turn): void {
     for (const { task } of tasks) if (task.message.turn) this.runningTurns.set(task.message.turn.id, group);
     const running = [...this.runningTurns.values()].filter((other) => other === group).length;

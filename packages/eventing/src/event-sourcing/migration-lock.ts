@@ -57,7 +57,7 @@ const waitForLock = async (client: pg.PoolClient, tag: string, options: Migratio
   const ownSignal = AbortSignal.any(signal ? [signal] : []);
   for (let attempt = 0; ; attempt += 1) {
     // This ends the transactions that an earlier attempt left open. A running statement may finish, because ending CREATE INDEX
-    // CONCURRENTLY would leave an invalid index.
+    // CONCURRENTLY would leave an invalid index. The zeros match nothing, so only the tag selects.
     const { text, values = [] } = terminateBackend({ tag, xid: '0', pid: '0' });
     await send(client, text, values);
     if (await tryLock(client, tag)) return;
@@ -69,7 +69,7 @@ const waitForLock = async (client: pg.PoolClient, tag: string, options: Migratio
 /** An idle transaction keeps no snapshot if its level is `read committed` and its last statement had no parameters. */
 const tryLock = async (client: pg.PoolClient, tag: string): Promise<boolean> => {
   await send(client, 'begin isolation level read committed; set local idle_in_transaction_session_timeout = 0');
-  // The statement returns a row if it got the lock. The comment of `mark` is in two parts, so that waiters do not find each other.
+  // The statement returns a row if it got the lock. The text that it looks for is split in two, so that it does not match this statement.
   const { rowCount } = await send(
     client,
     `${tag} select where pg_try_advisory_xact_lock(${migrationLock}) and not exists (

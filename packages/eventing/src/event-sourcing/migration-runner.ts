@@ -73,7 +73,7 @@ class GuardedExecutor extends MigrationExecutor {
   }
 
   /**
-   * Adds a unique index to the list, so that a second run of a migration cannot commit, whichever release runs it. The index leaves out
+   * Adds a unique index to the migrations table, so that a second run of a migration cannot commit, whichever release runs it. The index leaves out
    * the existing rows, because they may already have a duplicate. A role that may not add it migrates without it.
    */
   protected override async createMigrationsTableIfNotExist(runner: QueryRunner): Promise<void> {
@@ -90,7 +90,7 @@ class GuardedExecutor extends MigrationExecutor {
 
   protected override async insertExecutedMigration(runner: QueryRunner, migration: Migration): Promise<void> {
     await super.insertExecutedMigration(runner, migration).catch((error: unknown) => {
-      // The primary key is violated if the list's sequence is behind, and then no other process has run the migration.
+      // The primary key is violated if the table's sequence is behind, and then no other process has run the migration.
       const { constraint = '' } = error as { constraint?: string };
       if (sqlStateOf(error) !== uniqueViolation || !indexOfNames.test(constraint)) throw error;
       throw unreachable(

@@ -8,14 +8,14 @@ import type { Job } from './table.js';
 const maxLapses = 3;
 const maxRememberedJobs = 10_000;
 
-/** Knows until when the claims of a reader's jobs last for certain, and aborts `claimLapsed` of their messages once that time has passed. */
+/** Tracks the earliest time at which a claim of a reader's jobs could expire, and aborts `claimLapsed` of their messages once that time has passed. */
 export class Lease {
   private lapse = new AbortController();
   /** When the statement was sent that last confirmed the oldest claim, by the clock of `performance.now()`. */
   private confirmedAt = Infinity;
   private timeout: NodeJS.Timeout | undefined;
   /** How often the claim of a job has lapsed, by the job's id. */
-  private readonly lapses = new Map<string, number>();
+  private readonly lapseCounts = new Map<string, number>();
 
   constructor(
     private readonly claimMs: number,
@@ -25,7 +25,7 @@ export class Lease {
 
   claimed(jobs: readonly Job[], sentAt: number): void {
     for (const { id, message } of jobs)
-      if (message && (this.lapses.get(id) ?? 0) < maxLapses) Object.assign(message, { claimLapsed: this.lapse.signal });
+      if (message && (this.lapseCounts.get(id) ?? 0) < maxLapses) Object.assign(message, { claimLapsed: this.lapse.signal });
     if (jobs.length > 0 && sentAt < this.confirmedAt) this.confirm(sentAt);
   }
 
@@ -45,8 +45,8 @@ export class Lease {
     this.confirmedAt = Infinity;
     const jobs = [...this.inFlight].filter(({ message }) => message?.claimLapsed === lapse.signal);
     if (jobs.length === 0) return;
-    if (this.lapses.size > maxRememberedJobs) this.lapses.clear();
-    for (const { id } of jobs) this.lapses.set(id, (this.lapses.get(id) ?? 0) + 1);
+    if (this.lapseCounts.size > maxRememberedJobs) this.lapseCounts.clear();
+    for (const { id } of jobs) this.lapseCounts.set(id, (this.lapseCounts.get(id) ?? 0) + 1);
     const error = new DatabaseUnavailable('a claim could not be renewed in time, so another instance may take over its work');
     lapse.abort(error);
     this.onLapse(error);

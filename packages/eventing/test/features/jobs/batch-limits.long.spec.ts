@@ -76,12 +76,14 @@ describe('The limits of a consumer whose claims need several handler calls', () 
     it(`hold with drawn options and failures, for the seeds ${first} to ${first + 3}`, async function () {
       const check = async (seed: number) => {
         const services = await Services.create(this, 'on PostgreSQL');
-        return checkLimits(services, seed)
-          .then(
-            () => [],
-            (error: unknown) => [`seed ${seed}: ${String(error)}`],
-          )
-          .finally(() => services.close());
+        try {
+          await checkLimits(services, seed);
+          return [];
+        } catch (error) {
+          return [`seed ${seed}: ${String(error)}`];
+        } finally {
+          await services.close();
+        }
       };
       const broken = await Promise.all([first, first + 1, first + 2, first + 3].map(check));
       expect(broken.flat()).to.deep.equal([]);
