@@ -29,8 +29,8 @@ if (args[0] === 'start') {
   const { DATA_DIR = '' } = environment('defaults', 'embedded');
   const isRunningIn = (/** @type {string} */ folder) =>
     existsSync(join(DATA_DIR || '.data', folder, 'postgres/cluster/postmaster.pid'));
-  const isForRabbitmq = ['eventing', 'topology'].includes(args[0] ?? '') && isRunningIn('rabbitmq');
-  const isForEmbedded = isForRabbitmq || (args[0] === 'eventing' && (isRunningIn('.') || Boolean(process.env.DATA_DIR)));
+  const isForEmbedded =
+    isRunningIn('rabbitmq') || (args[0] === 'eventing' && (isRunningIn('.') || Boolean(process.env.DATA_DIR)));
   const usesLocal = isCheckout && !isForEmbedded && !['backup', 'restore', 'restore-queues'].includes(args[0] ?? '');
   Object.assign(process.env, environment('defaults', usesLocal ? 'local' : 'embedded'));
   noteUnreadDotEnv();

@@ -10,9 +10,8 @@ const runCommand = async (args: readonly string[]): Promise<number> => {
   // The standalone accepts this token unless it is given others, so a development shop needs no settings on either side.
   const defaults = terminal.env['NODE_ENV'] === 'production' ? {} : { AUTH_STATIC_TOKENS: 'thisisanadmintoken=admin:admin' };
   const ofProject = await readSettingsFor(args);
-  const usesBroker = args.some((word) => /^(?:eventing|restore-queues|topology)$/i.test(word));
-  const servers = usesBroker ? findPrivateServers(terminal.env) : {};
-  return run(args, { ...terminal, env: { ...defaults, ...terminal.env, ...ofProject, ...servers } });
+  const env = { ...defaults, ...terminal.env, ...ofProject };
+  return run(args, { ...terminal, env: { ...env, ...findPrivateServers(env) } });
 };
 
 /** The settings in a project's code that the environment leaves unset or empty, for the commands that use the servers. */
