@@ -33,6 +33,16 @@ describe('Opening a database', () => {
     expect(logged).to.deep.equal([0, 1, 1, 2]);
   });
 
+  it('logs a new reason at once', async () => {
+    const errors = [away(), new DomainError('unavailable', 'store_unavailable', 'the database is starting up')];
+    const work = async () => {
+      const error = errors.shift();
+      if (error) throw error;
+    };
+    await retryWhileUnavailable(work, { log, stopping: running });
+    expect(lines[1]).to.contain('starting up');
+  });
+
   it('fails at once for errors that do not go away', async () => {
     const error = new Error('password authentication failed');
     const outcome = await retryWhileUnavailable(() => Promise.reject(error), { log, stopping: running }).catch(

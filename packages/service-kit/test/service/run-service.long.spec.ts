@@ -37,6 +37,15 @@ describe('A runner', function () {
     expect(output()).to.contain('runs at 127.0.0.1:1, or set DATABASE_URL').and.to.not.contain('hunter2');
   });
 
+  it('waits for a certificate file that does not exist yet, and does not advise npm start in production', async () => {
+    const settings = { NODE_ENV: 'production', DATABASE_URL: 'postgres://shop@127.0.0.1:1/shop?sslrootcert=/missing.pem' };
+    const { child, exited, says, output } = startProgram('lonely-service.js', settings, '--migrate');
+    await says(/waiting for the database/);
+    child.kill('SIGTERM');
+    await exited;
+    expect(output()).to.contain('runs at 127.0.0.1:1,').and.to.not.contain('npm start');
+  });
+
   it('names every bad variable, its module’s too, and exits with 1 before it does anything', async () => {
     const { exited, output } = startProgram('lonely-service.js', { PORT: 'x', SOME_NUMBER: 'y', AUTH_STATIC_TOKENS: 't=u' });
     expect(await exited).to.equal(1);
