@@ -38,8 +38,6 @@ const webhook = { program: 'webhook', name: 'webhook', isReplicated: true };
 /** `ORDER_URL`, `EVENT_STORE_URL`, … */
 const variableOf = (name: string): string => `${name.replaceAll('-', '_').toUpperCase()}_URL`;
 
-const urlOf = ({ host, port }: SystemLayout['gateway']): string => `http://${host.includes(':') ? `[${host}]` : host}:${port}`;
-
 /** Every process of a system, the gateway last. `start:services` and the tests run the same plan. */
 export const planProcesses = ({ replicas, portOf, hasWebhook, gateway }: SystemLayout): readonly PlannedProcess[] => {
   const behind = [...upstreams, ...(hasWebhook ? [webhook] : [])].flatMap(({ program, name, isReplicated }, position) =>
@@ -58,7 +56,7 @@ export const planProcesses = ({ replicas, portOf, hasWebhook, gateway }: SystemL
   );
   const urls = upstreams.map(({ name }) => {
     const own = behind.filter(({ service }) => service === name);
-    return [variableOf(name), own.map(urlOf).join(',')] as const;
+    return [variableOf(name), own.map(({ port }) => `http://${LOOPBACK}:${port}`).join(',')] as const;
   });
   const host = gateway.host === '0.0.0.0' ? LOOPBACK : gateway.host;
   const env = { HOST: gateway.host, PORT: String(gateway.port), ...Object.fromEntries(urls) };

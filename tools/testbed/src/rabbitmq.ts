@@ -79,12 +79,10 @@ const localCluster = async (baseDir: string, size: number) => {
   const server = requireProgram('rabbitmq-server');
   const epmdPort = await freePort();
   const newNode = (index: number) => localRabbitmq(server, join(baseDir, String(index)), { home: baseDir, epmd: epmdPort });
-  const nodes = [
-    await newNode(0),
-    ...(await Promise.all(Array.from({ length: size - 1 }, (_, index) => newNode(index + 1)))),
-  ] as const;
+  const first = await newNode(0);
+  const others = await Promise.all(Array.from({ length: size - 1 }, (_, index) => newNode(index + 1)));
+  const nodes = [first, ...others] as const;
   const epmd = (await loadNodes()).startSharedEpmd(server, epmdPort, join(baseDir, 'epmd.pid'));
-  const [first, ...others] = nodes;
   const start = async () => {
     await epmd.ready;
     await first.start(); // alone, because it creates the cookie
