@@ -38,7 +38,10 @@ export const startFakePaywell = async ({ shopUrl, port, file }: FakePaywellOptio
   const app = new Koa().use(answerRefusals).use(apiRoutes(store).routes()).use(pageRoutes(store, shopUrl).routes());
   const listenOnLastOrFreePort = () => listen(app, store.port).catch(() => listen(app, 0));
   const server = port === undefined ? await listenOnLastOrFreePort() : await listen(app, port);
+  const isFirstStart = store.port === 0;
   store.port = (server.address() as AddressInfo).port;
+  // A payment service that was started by hand keeps this address while the shop restarts.
+  if (isFirstStart) store.save();
   const url = `http://127.0.0.1:${store.port}`;
   for (const payment of store.payments.values()) payment.url = `${url}/pay/${payment.id}`;
   return {

@@ -34,6 +34,12 @@ describe('The fake of Paywell with a file', () => {
     return paywellPayment.parse(await response.json());
   };
 
+  it('keeps its address across a restart before the first payment', async () => {
+    const { url } = paywell;
+    await restart();
+    expect(paywell.url).to.equal(url);
+  });
+
   it('keeps its pages, payments and idempotency keys across restarts', async () => {
     const { id, url } = await open(paywell);
     await restart();
