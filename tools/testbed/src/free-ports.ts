@@ -23,5 +23,4 @@ export const freePortRange = async (size: number): Promise<number> => {
   }
 };
 
-/** Whether a program listens on the port. */
 export const isTaken: Ports['isTaken'] = async (address) => (await loadPorts()).isTaken(address);

@@ -131,14 +131,14 @@ export const createNode = async (server: string, baseDir: string, options: NodeO
   };
 };
 
-/** The epmd that the nodes of a cluster share. */
+/** The epmd that the nodes of a cluster share. @public The testbed imports it by its URL. */
 export const startSharedEpmd = (server: string, port: number, pidFile: string): Epmd =>
   startEpmd(port, { env: environmentFor(server), pidFile });
 
 // RabbitMQ answers the protocol header when it is ready. Its port is open earlier.
 const PROTOCOL_HEADER = Buffer.from('AMQP\0\0\x09\x01', 'latin1');
 
-/** Waits until RabbitMQ answers on the port. Resolves with 'ready' or 'timeout'. */
+/** Waits until RabbitMQ answers on the port. Resolves with 'ready' or 'timeout'. @public The testbed imports it by its URL. */
 export const answersAmqp = async (port: number, timeoutMs: number): Promise<'ready' | 'timeout'> => {
   const deadline = Date.now() + timeoutMs;
   while (Date.now() < deadline) {

@@ -25,6 +25,7 @@ const claim = async (port: number): Promise<Socket | undefined> => {
   }
 };
 
+/** Reserves the port if it is free. @public The testbed imports it by its URL. */
 export const reserve = async (port: number): Promise<boolean> => {
   const claimed = await claim(port);
   if (claimed && !(await isTaken({ host: '127.0.0.1', port }))) return true;
