@@ -1,5 +1,5 @@
 import { awaitEveryService, type ServiceName } from '@ordermill/contracts';
-import { TcpProxy } from '@ordermill/eventing/testing';
+import { TcpProxy, urlThrough } from '@ordermill/eventing/testing';
 import { type Environment, type Exit, type Servers, startServers, System } from '@ordermill/testbed';
 import { createSharedDatabase } from './stored-state.js';
 import { StrayConsumer } from './stray-consumer.js';
@@ -55,8 +55,8 @@ export const startChaosSystem = async (options: ChaosSystemOptions): Promise<Cha
         ...env,
       },
       envOf: (service) => ({
-        DATABASE_URL: through(proxies.database[service], databaseUrl),
-        AMQP_URL: through(proxies.broker[service], broker.url),
+        DATABASE_URL: urlThrough(proxies.database[service], { url: databaseUrl }),
+        AMQP_URL: urlThrough(proxies.broker[service], broker),
       }),
       onUnexpectedEnd,
       signal,
@@ -70,11 +70,4 @@ export const startChaosSystem = async (options: ChaosSystemOptions): Promise<Cha
     await stopServers();
     throw error;
   }
-};
-
-/** The same URL with the port of the proxy. */
-export const through = ({ port }: TcpProxy, url: string): string => {
-  const proxied = new URL(url);
-  proxied.port = String(port);
-  return proxied.href;
 };

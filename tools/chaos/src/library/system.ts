@@ -1,10 +1,9 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { TcpProxy } from '@ordermill/eventing/testing';
+import { TcpProxy, urlThrough } from '@ordermill/eventing/testing';
 import { type PrivatePostgres, type PrivateRabbitmq, startPostgres, startServers } from '@ordermill/testbed';
 import pg from 'pg';
 import type { Random } from '../random.js';
-import { through } from '../system.js';
 import { type Broker, brokerOf, namespace } from './broker.js';
 import { consumerInstances, consumerService, oldInstance, publisher } from './faults.js';
 import { type ClientName, clientNames, type Settings, tables } from './instance/settings.js';
@@ -54,12 +53,12 @@ export const startLibrarySystem = async (options: SystemOptions): Promise<Librar
         database: await TcpProxy.listen(servers.database.port),
         rabbitmq: servers.broker && (await TcpProxy.listen(servers.broker.port)),
       };
-      const databaseUrl = Object.assign(new URL(through(proxies.database, servers.database.url)), {
+      const databaseUrl = Object.assign(new URL(urlThrough(proxies.database, servers.database)), {
         username: name,
         password: name,
       }).href;
       const service = name === publisher ? publisher : consumerService;
-      const brokerUrl = proxies.rabbitmq && servers.broker && through(proxies.rabbitmq, servers.broker.url);
+      const brokerUrl = proxies.rabbitmq && servers.broker && urlThrough(proxies.rabbitmq, servers.broker);
       const fixed = { service, namespace, databaseUrl, prisma, directory };
       const own = random.fork(name);
       let turn = index;

@@ -1,11 +1,10 @@
 import { fileURLToPath } from 'node:url';
 import { createEventing } from '@ordermill/eventing';
 import { fromPg } from '@ordermill/eventing/pg';
-import { TcpProxy } from '@ordermill/eventing/testing';
+import { TcpProxy, urlThrough } from '@ordermill/eventing/testing';
 import { type Program, startProgram, until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';
-import { through } from '../../src/system.js';
 import { withDatabase } from '../support/postgres.js';
 import { answer, type Breakpoint, Breakpoints, commit, inSequence, statement } from './breakpoints.js';
 import { watchDatabase } from './frames.js';
@@ -74,8 +73,8 @@ const startSystem = async (servers: MatrixServers, breakpoints: Breakpoints) => 
   const broker = await TcpProxy.listen(servers.broker.port);
   const startConsumer = async (): Promise<Program> => {
     const started = startProgram(program, {
-      DATABASE_URL: through(database, url),
-      AMQP_URL: through(broker, servers.broker.url),
+      DATABASE_URL: urlThrough(database, { url }),
+      AMQP_URL: urlThrough(broker, servers.broker),
     });
     await started.says(/(ready)/);
     return started;

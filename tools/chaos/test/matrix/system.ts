@@ -1,8 +1,7 @@
-import { TcpProxy } from '@ordermill/eventing/testing';
+import { TcpProxy, urlThrough } from '@ordermill/eventing/testing';
 import { type Environment, type Exit, type Program, startProgram } from '@ordermill/testbed';
 import type { Finding } from '../../src/checks.js';
 import { withServiceDatabase } from '../../src/stored-state.js';
-import { through } from '../../src/system.js';
 import { Breakpoints } from './breakpoints.js';
 import { watchBroker, watchDatabase } from './frames.js';
 import type { MatrixServers, Store } from './stores.js';
@@ -20,8 +19,8 @@ export const startMatrixSystem = async (store: Store, servers: MatrixServers) =>
   const broker = await TcpProxy.listen(servers.broker.port, watchBroker(breakpoints));
   const { check, stop } = await store.prepare(servers);
   const standalone = new Standalone(store.program, {
-    DATABASE_URL: through(database, databaseUrl),
-    AMQP_URL: through(broker, brokerUrl),
+    DATABASE_URL: urlThrough(database, { url: databaseUrl }),
+    AMQP_URL: urlThrough(broker, { url: brokerUrl }),
     DISPATCH_DELAY_MS: '0',
     DELIVERY_DELAY_MS: '0',
     LOG_LEVEL: 'silent',
