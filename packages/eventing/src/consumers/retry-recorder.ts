@@ -1,5 +1,5 @@
 import { withDeadline } from '../core/background.js';
-import { decodeEnvelope } from '../core/codec.js';
+import { readEnvelope } from '../core/codec.js';
 import type { Queryable } from '../core/database-client.js';
 import type { CloudEvent } from '../core/event.js';
 import type { Copy, CopyListener, Message } from '../core/ports.js';
@@ -103,7 +103,7 @@ export class RetryRecorder implements CopyListener {
     try {
       return this.options.decode(message);
     } catch {
-      return readEnvelope(message);
+      return readEnvelope(message.body);
     }
   }
 
@@ -175,14 +175,6 @@ export class RetryRecorder implements CopyListener {
 }
 
 const keyOf = ({ source, id }: Change): string => `${source}\0${id}`;
-
-const readEnvelope = ({ body }: Message): CloudEvent | undefined => {
-  try {
-    return decodeEnvelope({}, body);
-  } catch {
-    return undefined;
-  }
-};
 
 /**
  * A change that arrives late does not replace a newer one of another instance. `latest_due_at` is never in the past, because the console reads

@@ -56,6 +56,15 @@ export const decodeEnvelope = (catalog: Catalog, body: Uint8Array): CloudEvent =
   };
 };
 
+/** Returns undefined if the body is not an event, for example because an operator has edited it. */
+export const readEnvelope = (body: Uint8Array): CloudEvent | undefined => {
+  try {
+    return decodeEnvelope({}, body);
+  } catch {
+    return undefined;
+  }
+};
+
 /**
  * Reads CloudEvents structured JSON and converts its data to the newest version of the catalog. Throws UnreadableMessage like `decodeEnvelope`,
  * for a type or version that the catalog does not know (`unknown_type`), and for a subject or data that does not fit its schema.

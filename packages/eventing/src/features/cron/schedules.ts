@@ -1,7 +1,6 @@
 import type { ConsumerContext, ConsumerExtension, WorkSource } from '../../consumers/sources.js';
-import { decodeEnvelope } from '../../core/codec.js';
+import { readEnvelope } from '../../core/codec.js';
 import { groupBy } from '../../core/collections.js';
-import type { CloudEvent } from '../../core/event.js';
 import type { GaugeName, Labels, Reading } from '../../core/metrics.js';
 import { done, type Message, type Outcome, type Processor, release } from '../../core/ports.js';
 import type { Work } from '../../engine/tasks.js';
@@ -114,7 +113,7 @@ export class Schedules implements Part {
   private withRedrives({ definition, expect }: ConsumerContext, process: Processor): Processor {
     const { log, offsetMs } = this.context;
     const returnToSchedule: Processor = async (messages, signal) => {
-      const run = messages[0] && readRun(messages[0]);
+      const run = messages[0] && readEnvelope(messages[0].body);
       if (!run || !(await addRun(log.database, definition.name, run.type, run.time, offsetMs())))
         return process(messages, signal);
       expect(runsTable);
@@ -125,15 +124,6 @@ export class Schedules implements Part {
     return (messages, signal) => (messages.some(isRun) ? each : process)(messages, signal);
   }
 }
-
-/** Returns undefined if an operator has edited the body into something that is not an event. */
-const readRun = ({ body }: Message): CloudEvent | undefined => {
-  try {
-    return decodeEnvelope({}, body);
-  } catch {
-    return undefined;
-  }
-};
 
 /** Passes each message separately, but concurrently, to its processor. A message without a processor is released. */
 const oneByOne =
