@@ -1,8 +1,7 @@
-import { execFile } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
+import { outputOf } from './commands.js';
 
 const packages = fileURLToPath(new URL('../../../../packages/', import.meta.url));
 
@@ -31,10 +30,10 @@ export const publishedPackages = (): readonly Manifest[] => {
 export const packPackages = async (directory: string): Promise<Readonly<Record<string, string>>> => {
   const published = publishedPackages();
   mkdirSync(directory, { recursive: true });
-  await promisify(execFile)(
+  await outputOf(
     'npm',
     ['pack', '--pack-destination', resolve(directory), ...published.map(({ name }) => `--workspace=${name}`)],
-    { cwd: packages, env: { ...process.env, ORDERMILL_IS_BUILT: 'true' }, maxBuffer: 2 ** 24 },
+    { cwd: packages, env: { ...process.env, ORDERMILL_IS_BUILT: 'true' } },
   );
   return Object.fromEntries(
     published.map(({ name, version }) => [name, resolve(directory, `${name.slice(1).replace('/', '-')}-${version}.tgz`)]),
