@@ -48,6 +48,13 @@ export const RequiredLegend = (): ReactNode => (
 
 export const required = (text: string): string | null => (text.trim() === '' ? 'Fill this in' : null);
 
+export const referenceField: Field<'reference'> = {
+  name: 'reference',
+  label: 'Reference',
+  description: 'As on your bank statement. The customer can see it.',
+  check: required,
+};
+
 export const noteField: Field<'note'> = {
   name: 'note',
   label: 'Note',

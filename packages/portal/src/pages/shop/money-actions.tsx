@@ -18,7 +18,7 @@ import { priceProblem, readAmount } from '../../format/typed-numbers.js';
 import { orderName, sentence } from '../../format/words.js';
 import type { OrderProps } from '../order-view.js';
 import { moneyToRefund } from './action-choice.js';
-import { type Field, FormDialog, noteField, required, useAsOpened, withNote } from './form-dialog.js';
+import { type Field, FormDialog, noteField, referenceField, required, useAsOpened, withNote } from './form-dialog.js';
 import { openRefundWarning, reducedInvoiceOf } from './refund-suggestion.js';
 import { WithdrawSurplus } from './surplus-actions.js';
 import { refundOutcome } from './words.js';
@@ -91,13 +91,6 @@ export const RecordRepayment = ({ opener, ...current }: PaymentProps): ReactNode
       all, you owe the customer this money.
     </FormDialog>
   );
-};
-
-const referenceField: Field<'reference'> = {
-  name: 'reference',
-  label: 'Reference',
-  description: 'As on your bank statement. The customer can see it.',
-  check: required,
 };
 
 /** Takes back a transfer or cash payment that was recorded by mistake. */

@@ -7,7 +7,7 @@ import { refundMoney } from '../../format/payments.js';
 import { priceProblem, readAmount } from '../../format/typed-numbers.js';
 import { orderName } from '../../format/words.js';
 import type { OrderProps } from '../order-view.js';
-import { FormDialog, required, useAsOpened } from './form-dialog.js';
+import { FormDialog, referenceField, useAsOpened } from './form-dialog.js';
 
 interface RecordSurplusProps extends OrderProps, OpenerProps {
   readonly payment: PaymentResponse;
@@ -22,12 +22,7 @@ export const RecordSurplus = ({ order, payment: current, opener }: RecordSurplus
       title="Record money that was not due"
       fields={[
         { name: 'amount', label: `Amount in ${currency}`, kind: 'amount', check: (text) => priceProblem(text, currency) },
-        {
-          name: 'reference',
-          label: 'Reference',
-          description: 'As on your bank statement. The customer can see it.',
-          check: required,
-        },
+        referenceField,
       ]}
       act="Record and open refund"
       failed="Nothing new was recorded"
