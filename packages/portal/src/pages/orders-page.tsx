@@ -1,4 +1,4 @@
-import { Anchor, Box, Button, Group, NativeSelect, Paper, Skeleton, Table, Text, TextInput } from '@mantine/core';
+import { Anchor, Box, Button, Group, NativeSelect, Paper, Skeleton, Table, Text } from '@mantine/core';
 import { useDisclosure } from '@mantine/hooks';
 import type { OrderResponse, OrderStatus } from '@ordermill/contracts';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
@@ -13,6 +13,7 @@ import { lazyPart } from '../components/lazy-part.js';
 import { Failure, Message } from '../components/message.js';
 import { PageHeader, useIsNarrow } from '../components/page.js';
 import { Pager, useAddressFilter, useCursor } from '../components/pager.js';
+import { PeriodFields } from '../components/period-fields.js';
 import { toast } from '../components/toasts.js';
 import { Money, RelativeTime, StatusBadge } from '../components/values.js';
 import { dayWindow } from '../format/dates.js';
@@ -59,22 +60,7 @@ const Filters = () => {
         flex="1 1 240px"
         onChange={({ currentTarget }) => choose({ status: currentTarget.value })}
       />
-      <TextInput
-        type="date"
-        label="From"
-        max={to}
-        value={from}
-        flex="1 1 140px"
-        onChange={({ currentTarget }) => choose({ from: currentTarget.value })}
-      />
-      <TextInput
-        type="date"
-        label="To"
-        min={from}
-        value={to}
-        flex="1 1 140px"
-        onChange={({ currentTarget }) => choose({ to: currentTarget.value })}
-      />
+      <PeriodFields from={from} to={to} problem={null} onChoose={choose} />
       {isFiltered && (
         <Button variant="subtle" onClick={clear}>
           Clear

@@ -7,13 +7,14 @@ import { useOfferedProviders } from '../../api/payments.js';
 import { Message } from '../../components/message.js';
 import { PageHeader, useIsNarrow } from '../../components/page.js';
 import { Pager, useAddressFilter, useCursor } from '../../components/pager.js';
+import { PeriodFields } from '../../components/period-fields.js';
 import { Money } from '../../components/values.js';
 import { dateAndTime } from '../../format/dates.js';
 import { providerLabel } from '../../format/payments.js';
 import { calendarDay, mostDaysOfBooks, periodProblem } from '../../format/periods.js';
 import { Loaded } from '../ops/parts.js';
 import { OrderLink } from './order-link.js';
-import { ExportButtons, PeriodFields } from './period.js';
+import { ExportButtons } from './period.js';
 import { signedSum } from './sums.js';
 
 /** Each movement of money in a period, by default today. */

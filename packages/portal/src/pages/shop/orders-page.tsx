@@ -9,6 +9,7 @@ import { shopOrdersQuery } from '../../api/shop.js';
 import { Message } from '../../components/message.js';
 import { PageHeader, useIsNarrow } from '../../components/page.js';
 import { Pager, useAddressFilter, useCursor } from '../../components/pager.js';
+import { PeriodFields } from '../../components/period-fields.js';
 import { Money, StatusBadge } from '../../components/values.js';
 import { dateAndTime, dayWindow } from '../../format/dates.js';
 import { periodProblem } from '../../format/periods.js';
@@ -19,7 +20,7 @@ import { Loaded, SearchField } from '../ops/parts.js';
 import { DemoHint } from './demo-hint.js';
 import { FoundVoucher } from './found-voucher.js';
 import { OrderLink } from './order-link.js';
-import { ExportButtons, PeriodFields } from './period.js';
+import { ExportButtons } from './period.js';
 import { searchTextOf } from './slip-code.js';
 import { customerName, orderPaymentBadge } from './words.js';
 

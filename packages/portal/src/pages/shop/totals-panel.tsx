@@ -6,13 +6,13 @@ import { Link } from 'react-router';
 import { type Period, totalsQuery } from '../../api/books.js';
 import { Panel, useIsNarrow } from '../../components/page.js';
 import { useAddressFilter } from '../../components/pager.js';
+import { PeriodFields } from '../../components/period-fields.js';
 import { Money } from '../../components/values.js';
 import { dateOnly } from '../../format/dates.js';
 import { calendarDay, daysOf, mostDaysOfBooks, periodProblem } from '../../format/periods.js';
 import { showMoney } from '../../format/money.js';
 import { Loaded } from '../ops/parts.js';
 import { counted } from '../ops/words.js';
-import { PeriodFields } from './period.js';
 import { sumDays, type SumName, sumNames, type Sums } from './sums.js';
 
 const usualDays = 30;
