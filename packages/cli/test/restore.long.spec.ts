@@ -242,9 +242,9 @@ describe('ordermill restore', () => {
     await backUp('shop.dump');
     const file = join(folder, 'shop.dump');
     await writeFile(file, (await readFile(file)).subarray(0, -5_000));
-    await expectRefusal(shopUrl, 'cannot be read as a complete backup', 'end of file');
+    await expectRefusal(shopUrl, 'is cut short, is no backup', 'end of file');
     await writeFile(file, 'order,amount\n'.repeat(100));
-    await expectRefusal(shopUrl, 'cannot be read as a complete backup');
+    await expectRefusal(shopUrl, 'is cut short, is no backup');
     await run('pg_dump', ['--format=custom', '--file=shop.dump', '--schema=public', hostUrl]);
     await expectRefusal(shopUrl, 'not the backup of a shop in one database');
     await rm(file);
@@ -266,6 +266,7 @@ describe('ordermill restore', () => {
     await sql(shopUrl, 'create schema stock; create table stock.items as select 5 as count');
     await backUp('shop.dump');
     await sql(shopUrl, 'delete from stock.items');
+    expect(await failureOf(restore(shopUrl, ['--in-place', '--yes', '--schema=Stock']))).to.contain('no schema "Stock"');
     expect(await restore(shopUrl, ['--in-place', '--yes', '--schema=stock'])).to.contain('--undo --schema=stock');
     expect(await sql(shopUrl, 'table stock.items')).to.equal('5');
   });

@@ -31,7 +31,7 @@ interface Restore extends RestoreOptions {
 }
 
 /** A failure after which the database may hold the backup. */
-class UnknownOutcome extends CommandFailure {}
+class MayHaveChanged extends CommandFailure {}
 
 const guide = 'docs/guides/operating/back-up-and-restore.md';
 
@@ -47,7 +47,7 @@ export const restore = async (path: string, options: RestoreOptions, terminal: T
     await (options.inPlace ? restoreInPlace(job) : restoreIntoEmpty(job));
   } catch (cause) {
     const reason = terminal.interrupted.aborted ? 'the command was interrupted' : (cause as Error).message;
-    const message = cause instanceof UnknownOutcome ? cause.message : `Nothing was changed: ${reason}`;
+    const message = cause instanceof MayHaveChanged ? cause.message : `Nothing was changed: ${reason}`;
     // The caller prints no error after an interrupt.
     if (terminal.interrupted.aborted) warn(terminal, message);
     throw new CommandFailure(message, { cause });
@@ -68,7 +68,7 @@ const restoreIntoEmpty = async (job: Restore): Promise<void> => {
   if ((await query(url, `select from pg_namespace where nspname = 'eventing'`)).length > 0)
     throw new CommandFailure('the database in DATABASE_URL already holds a shop. Name an empty one, or add --in-place');
   const options = ['--no-owner', '--no-acl', '--no-comments', '--single-transaction', file];
-  await runClient(pgRestore, url, options, terminal).catch((error: unknown) => throwUnlessCommitted(error, url, undefined));
+  await runClient(pgRestore, url, options, terminal).catch((error: unknown) => explainOutcome(error, url, undefined));
 };
 
 const restoreInPlace = async (job: Restore): Promise<void> => {
@@ -83,6 +83,9 @@ const restoreInPlace = async (job: Restore): Promise<void> => {
     );
   await refuseRunningShop(url);
   const schemas = ['eventing', schema, ...(job.schema ?? [])];
+  for (const name of schemas)
+    if ((await query(url, 'select from pg_namespace where nspname = $1', [name])).length === 0)
+      throw new CommandFailure(`the database has no schema "${name}"`);
   const { host, pathname } = new URL(url);
   const question = `Replace everything in the schemas ${schemas.join(', ')} of ${host}${pathname} with ${file}?`;
   if (!job.yes && !(await confirm(terminal, question))) throw new CommandFailure('the restore was not confirmed');
@@ -90,15 +93,9 @@ const restoreInPlace = async (job: Restore): Promise<void> => {
   const presentDump = join(dirname(file), `before-restore-${new Date().toISOString().replaceAll(':', '-')}.dump`);
   if (existsSync(presentDump)) throw new CommandFailure(`${presentDump} already exists`);
   await dumpDatabase(url, await inspectDumpSource(url), presentDump, terminal);
-  const undo = [
-    'restore',
-    presentDump,
-    '--undo',
-    ...(job.direct ? ['--direct'] : []),
-    ...(job.schema ?? []).map((name) => `--schema=${name}`),
-  ];
-  terminal.stdout.write(
-    `ordermill: the present state is saved. To undo the restore, run:\n  ordermill ${undo.map(quoteForShell).join(' ')}\n`,
+  warn(
+    terminal,
+    `the present state is saved in ${presentDump}. Restoring, which first waits for the database's open transactions`,
   );
 
   const inSchemas = { ...job, psql, schemas };
@@ -111,7 +108,10 @@ const restoreInPlace = async (job: Restore): Promise<void> => {
   // The access rules come from the present state, so that a role that was shut out after the backup stays out. An undo takes
   // them from its file instead, because the restore has removed the rules of the objects that the backup lacked.
   const replacing = replaceSchemas(inSchemas, { dump: file, rules: job.undo ? file : presentDump, isTrial: false });
-  await replacing.catch((error: unknown) => throwUnlessCommitted(error, url, shop.tableId));
+  await replacing.catch((error: unknown) => explainOutcome(error, url, shop.tableId));
+  const flags = [...(job.direct ? ['--direct'] : []), ...(job.schema ?? []).map((name) => `--schema=${name}`)];
+  const undo = ['ordermill', 'restore', presentDump, '--undo', ...flags].map(quoteForShell).join(' ');
+  terminal.stdout.write(`ordermill: to undo the restore, run:\n  ${undo}\n`);
 };
 
 /** Replaces the contents of the schemas with `dump`, and applies the access rules of the dump `rules`. A trial is rolled back. */
@@ -153,7 +153,9 @@ const readDump = async ({ pgRestore, terminal }: Restore, dump: string, args: re
   const options = { env: terminal.env, signal: terminal.interrupted, maxBuffer: Infinity };
   const { stdout } = await promisify(execFile)(pgRestore, [...args, dump], options).catch((error: unknown) => {
     const { stderr = String(error) } = error as { readonly stderr?: string };
-    throw new CommandFailure(`${dump} cannot be read as a complete backup: ${stderr.trim()}`);
+    throw new CommandFailure(
+      `${dump} is cut short, is no backup, or was written by a pg_dump that is newer than the server: ${stderr.trim()}`,
+    );
   });
   return stdout;
 };
@@ -193,12 +195,21 @@ const refuseRunningShop = async (url: string): Promise<void> => {
 };
 
 /** A program that was interrupted or has lost its connection may have committed just before, so this asks the database. */
-const throwUnlessCommitted = async (error: unknown, url: string, idBefore: string | undefined): Promise<void> => {
-  const shop = await readShop(url).catch(() => {
-    throw new UnknownOutcome(
-      'The restore was cut off, and the database does not answer. It holds either the old state or the whole backup. It is unchanged if ' +
+const explainOutcome = async (error: unknown, url: string, idBefore: string | undefined): Promise<never> => {
+  const readTableId = async (): Promise<string | undefined> => {
+    // A restore into an empty database locks nothing that a reader could wait for.
+    const writing = 'select from pg_stat_activity where datname = current_database() and backend_xid is not null';
+    if (idBefore === undefined && (await query(url, writing)).length > 0) throw new Error('a transaction is still open');
+    return (await readShop(url))?.tableId;
+  };
+  const id = await readTableId().catch(() => {
+    throw new MayHaveChanged(
+      'The restore was cut off, so the database will hold either its old state or the whole backup. When it is idle, it is unchanged if ' +
         `"select tableoid from eventing.shared_shop" ${idBefore ? `still gives ${idBefore}` : 'finds no such table'}.`,
     );
   });
-  if (shop?.tableId === idBefore) throw error;
+  if (id === idBefore) throw error;
+  throw new MayHaveChanged(
+    'The command was cut off, but the database holds the backup, unless another restore ran at the same time.',
+  );
 };
