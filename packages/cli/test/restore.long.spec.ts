@@ -49,8 +49,13 @@ describe('ordermill restore', () => {
   /** The whole database as text, without the random key that pg_dump adds. */
   const readState = async (): Promise<string> => (await run('pg_dump', [hostUrl])).replaceAll(/^\\(un)?restrict .*$/gm, '');
 
+  /** Names the language, because the tests read messages of pg_restore. */
   const start = (DATABASE_URL: string, args: readonly string[], env: Environment = {}) =>
-    startProgram(mainOf('cli'), { PATH: `${bin}:${process.env['PATH']}`, TMPDIR: folder, DATABASE_URL, ...env }, args);
+    startProgram(
+      mainOf('cli'),
+      { PATH: `${bin}:${process.env['PATH']}`, TMPDIR: folder, LC_ALL: 'C', DATABASE_URL, ...env },
+      args,
+    );
 
   /** Resolves with the output, or rejects with it. */
   const restore = async (url: string, flags = ['--in-place', '--yes'], env?: Environment): Promise<string> => {
