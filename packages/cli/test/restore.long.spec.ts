@@ -82,6 +82,21 @@ describe('ordermill restore', () => {
   };
   const untilWaiting = () => until(async () => (await sql(hostUrl, 'select count(*) from pg_locks where not granted')) === '1');
 
+  /** Starts a restore, and resolves when the server has its COMMIT but has not finished it. */
+  const startUntilCommitting = async (url: string, flags: readonly string[]) => {
+    await sql(
+      shopUrl,
+      `create function await_standby() returns boolean language plpgsql as 'begin set local synchronous_commit = on; return true; end';
+       create table waiting (id int check (await_standby())); insert into waiting values (1); reset synchronous_commit`,
+    );
+    await run('pg_dump', ['--format=custom', '--file=shop.dump', shopUrl]);
+    await sql(shopUrl, `delete from waiting; update orders set description = 'toaster'`);
+    const program = start(url, ['restore', join(folder, 'shop.dump'), ...flags]);
+    await until(async () => (await sql(hostUrl, `select count(*) from pg_stat_activity where wait_event = 'SyncRep'`)) === '1');
+    return program;
+  };
+  const finishCommit = () => sql(hostUrl, `select pg_cancel_backend(pid) from pg_stat_activity where wait_event = 'SyncRep'`);
+
   /** Also expects that nothing changes. */
   const expectRefusal = async (url: string, ...reasons: string[]): Promise<void> => {
     await sql(shopUrl, `update orders set description = 'toaster'`);
@@ -96,6 +111,11 @@ describe('ordermill restore', () => {
     directory = await temporaryDirectory('ordermill-restore-');
     server = await startPostgres(join(directory, 'server'), { bin });
     await sql(server.url, `create role shop login bypassrls password $$${password}$$; create role anon; create role reports`);
+    // A transaction that turns synchronous_commit on now waits in its COMMIT, because that standby never comes.
+    await sql(server.url, 'alter role all set synchronous_commit = local');
+    await sql(server.url, 'alter system set synchronous_standby_names = absent');
+    await server.stop();
+    await server.start();
   });
   beforeEach(async () => {
     const { url, port } = server as PrivatePostgres;
@@ -241,6 +261,28 @@ describe('ordermill restore', () => {
       expect(stderr()).to.contain(isSilent ? `still gives ${tableId}` : 'Nothing was changed');
       expect(await readState()).to.equal(state);
     });
+
+  it('says that the database holds the backup, and how to undo that, after Ctrl-C during the COMMIT', async () => {
+    const { child, exited, stdout, stderr } = await startUntilCommitting(shopUrl, ['--in-place', '--yes']);
+    child.kill('SIGINT');
+    await untilWaiting();
+    await finishCommit();
+    expect(await exited).to.equal(130);
+    expect(stderr()).to.contain('the database holds the backup');
+    expect(stdout()).to.contain('--undo');
+    expect(await sql(shopUrl, 'select description from orders')).to.equal('kettle');
+  });
+
+  it('claims no outcome if pg_restore dies while an empty database still commits the backup', async () => {
+    await sql(hostUrl, 'create database committing');
+    const empty = new URL('committing', hostUrl).href;
+    const { child, exited, stderr } = await startUntilCommitting(empty, []);
+    process.kill(Number(await run('pgrep', ['-P', String(child.pid), 'pg_restore'])), 'SIGKILL');
+    expect(await exited).to.equal(1);
+    expect(stderr()).to.contain('finds no such table');
+    await finishCommit();
+    await until(async () => (await sql(empty, `select to_regclass('orders') is not null`)) === 't');
+  });
 
   it('refuses a file that is cut short, is no backup, or has no shop', async () => {
     await sql(shopUrl, 'insert into orders (description) select md5(n::text) from generate_series(1, 2000) n');

@@ -105,13 +105,14 @@ const restoreInPlace = async (job: Restore): Promise<void> => {
     );
   });
   await refuseRunningShop(url);
+  // This comes first, because a restore that is cut off may still commit.
+  const flags = [...(job.direct ? ['--direct'] : []), ...(job.schema ?? []).map((name) => `--schema=${name}`)];
+  const undo = ['ordermill', 'restore', presentDump, '--undo', ...flags].map(quoteForShell).join(' ');
+  terminal.stdout.write(`ordermill: to undo the restore, run:\n  ${undo}\n`);
   // The access rules come from the present state, so that a role that was shut out after the backup stays out. An undo takes
   // them from its file instead, because the restore has removed the rules of the objects that the backup lacked.
   const replacing = replaceSchemas(inSchemas, { dump: file, rules: job.undo ? file : presentDump, isTrial: false });
   await replacing.catch((error: unknown) => explainOutcome(error, url, shop.tableId));
-  const flags = [...(job.direct ? ['--direct'] : []), ...(job.schema ?? []).map((name) => `--schema=${name}`)];
-  const undo = ['ordermill', 'restore', presentDump, '--undo', ...flags].map(quoteForShell).join(' ');
-  terminal.stdout.write(`ordermill: to undo the restore, run:\n  ${undo}\n`);
 };
 
 /** Replaces the contents of the schemas with `dump`, and applies the access rules of the dump `rules`. A trial is rolled back. */
