@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
 import { bootstrap } from '../build/bootstrap.mjs';
-import { root } from '../shared/checkout.mjs';
+import { readArguments } from '../shared/arguments.mjs';
+import { fail, root } from '../shared/checkout.mjs';
 import { onInterrupt } from '../shared/processes.mjs';
 
 const SUITES = {
@@ -61,12 +61,12 @@ Starts RabbitMQ and PostgreSQL on free ports, and stops them at the end.`;
 
 const whole = (name, value) => {
   if (value !== undefined && !/^[1-9]\d{0,7}$/.test(value))
-    throw new Error(`--${name} must be a whole number from 1, not "${value}"`);
+    fail(`--${name} must be a whole number from 1, not "${value}"\n\n${usage}`);
   return value && Number(value);
 };
 
 const readOptions = () => {
-  const { values, positionals } = parseArgs({
+  const { values, positionals } = readArguments(usage, {
     allowPositionals: true,
     options: {
       rounds: { type: 'string', default: '5' },
@@ -76,23 +76,13 @@ const readOptions = () => {
       pooler: { type: 'boolean', default: false },
       json: { type: 'string' },
       write: { type: 'boolean', default: false },
-      help: { type: 'boolean', default: false },
     },
   });
   for (const name of positionals)
-    if (!Object.hasOwn(SUITES, name)) throw new Error(`"${name}" is not a suite. Suites: ${Object.keys(SUITES).join(', ')}`);
+    if (!Object.hasOwn(SUITES, name)) fail(`"${name}" is not a suite. Suites: ${Object.keys(SUITES).join(', ')}\n\n${usage}`);
   const names = positionals.length > 0 ? positionals : Object.keys(SUITES);
   const lastRelease = values['last-release'];
   return { ...values, names, lastRelease, rounds: whole('rounds', values.rounds), size: whole('size', values.size) };
-};
-
-const optionsOrExit = () => {
-  try {
-    return readOptions();
-  } catch (error) {
-    console.error(`ordermill: ${error.message}\n\n${usage}`);
-    process.exit(1);
-  }
 };
 
 const writeDocuments = async (update) => {
@@ -105,8 +95,7 @@ const writeDocuments = async (update) => {
 };
 
 const main = async () => {
-  const { help, json, write, names, ...options } = optionsOrExit();
-  if (help) return console.log(usage);
+  const { json, write, names, ...options } = readOptions();
   const ignoreInterrupts = onInterrupt(130);
   await bootstrap();
   const { forgetShopSettings } = await import('../shared/shop-settings.mjs');

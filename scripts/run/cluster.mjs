@@ -2,8 +2,8 @@
 // Tests the Helm chart on a Kubernetes cluster of its own. The specs end in `.cluster.ts`, so that `npm test` does not find them.
 import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
 import { bootstrap } from '../build/bootstrap.mjs';
+import { readArguments } from '../shared/arguments.mjs';
 import { fail, root } from '../shared/checkout.mjs';
 import { isInterrupted, onInterrupt, run } from '../shared/processes.mjs';
 
@@ -18,28 +18,13 @@ Usage: npm run test:cluster [-- SPEC ... --reuse-images]
   SPEC             ${specs.join(', ')}; by default all of them
   --reuse-images   keeps the images of the last run, which is enough if only the chart or the specs have changed`;
 
-/** @type {(error: unknown) => string} */
-const messageOf = (error) => (error instanceof Error ? error.message : String(error));
-
-const readArguments = () => {
-  try {
-    const { values, positionals } = parseArgs({
-      options: { 'reuse-images': { type: 'boolean', default: false }, help: { type: 'boolean', short: 'h' } },
-      allowPositionals: true,
-    });
-    const unknown = positionals.find((name) => !specs.includes(name));
-    if (unknown !== undefined) throw new Error(`There is no spec "${unknown}"`);
-    return { help: values.help, reuse: values['reuse-images'], chosen: positionals.length > 0 ? positionals : specs };
-  } catch (error) {
-    return fail(`${messageOf(error)}\n\n${usage}`);
-  }
-};
-
-const { help, reuse, chosen } = readArguments();
-if (help) {
-  console.log(usage);
-  process.exit(0);
-}
+const { values, positionals } = readArguments(usage, {
+  options: { 'reuse-images': { type: 'boolean', default: false } },
+  allowPositionals: true,
+});
+const unknown = positionals.find((name) => !specs.includes(name));
+if (unknown !== undefined) fail(`There is no spec "${unknown}"\n\n${usage}`);
+const chosen = positionals.length > 0 ? positionals : specs;
 
 const ignoreInterrupts = onInterrupt(130);
 await bootstrap();
@@ -61,7 +46,7 @@ const test = async () => {
   engine = await testbed.startDockerEngine();
   await testbed.checkKubernetesTools();
   Object.assign(process.env, engine.env);
-  const images = await testbed.provideChartImages({ specs: chosen, reuse, report });
+  const images = await testbed.provideChartImages({ specs: chosen, reuse: values['reuse-images'], report });
   report('starting the cluster');
   const { loadImages, enter } = await testbed.startKubernetes();
   await loadImages(images);
@@ -86,7 +71,7 @@ const test = async () => {
 
 const outcome = await test().catch(async (/** @type {unknown} */ error) => {
   if (isInterrupted()) await new Promise(() => {});
-  console.error(`ordermill: ${messageOf(error)}`);
+  console.error(`ordermill: ${error instanceof Error ? error.message : String(error)}`);
   return 1;
 });
 await cleanUp();

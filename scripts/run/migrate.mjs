@@ -30,8 +30,5 @@ const inUse = programs.filter((name) => name !== 'webhook' || env.WEBHOOK_URL?.t
 for (const name of named.length > 0 ? named : inUse) {
   console.log(`ordermill: ${name} ${flag}`);
   const outcome = await run(process.execPath, ['--enable-source-maps', productFile(name, 'main'), flag], { env });
-  if (outcome !== 0) {
-    console.error(`ordermill: ${name} ${flag} failed (${outcome})`);
-    process.exit(1);
-  }
+  if (outcome !== 0) fail(`${name} ${flag} failed (${outcome})`);
 }

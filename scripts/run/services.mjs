@@ -1,6 +1,6 @@
-import { parseArgs } from 'node:util';
 import { bootstrapProduct } from '../build/bootstrap.mjs';
 import { importProduct } from '../build/product.mjs';
+import { readArguments } from '../shared/arguments.mjs';
 import { fail } from '../shared/checkout.mjs';
 import { onInterrupt, untilHandled } from '../shared/processes.mjs';
 
@@ -21,31 +21,14 @@ Replicas of a service are 10 ports apart. PORT sets the port of the gateway.
 The environment comes from the groups "defaults" and "local" of .env-cmdrc. Your own variables override them.
 DATABASE_URL and AMQP_URL name the PostgreSQL and RabbitMQ servers. Ctrl-C drains and stops all processes.`;
 
-const readOptions = () => {
-  try {
-    const { values } = parseArgs({
-      options: {
-        replicas: { type: 'string', default: '1' },
-        'first-port': { type: 'string', default: String(FIRST_PORT) },
-        help: { type: 'boolean' },
-      },
-    });
-    const { replicas, 'first-port': firstPort, help } = values;
-    if (!/^[1-9]\d?$/.test(replicas)) throw new Error(`--replicas must be a number from 1 to 99, not "${replicas}"`);
-    if (!/^[1-9]\d{0,4}$/.test(firstPort) || Number(firstPort) > HIGHEST_FIRST_PORT)
-      throw new Error(`--first-port must be a port number up to ${HIGHEST_FIRST_PORT}, not "${firstPort}"`);
-    return { help, replicas: Number(replicas), firstPort: Number(firstPort) };
-  } catch (error) {
-    console.error(`ordermill: ${error.message}\n\n${usage}`);
-    process.exit(1);
-  }
-};
-
-const { help, replicas, firstPort } = readOptions();
-if (help) {
-  console.log(usage);
-  process.exit(0);
-}
+const { values } = readArguments(usage, {
+  options: { replicas: { type: 'string', default: '1' }, 'first-port': { type: 'string', default: String(FIRST_PORT) } },
+});
+const replicas = Number(values.replicas);
+const firstPort = Number(values['first-port']);
+if (!/^[1-9]\d?$/.test(values.replicas)) fail(`--replicas must be a number from 1 to 99, not "${values.replicas}"\n\n${usage}`);
+if (!/^[1-9]\d{0,4}$/.test(values['first-port']) || firstPort > HIGHEST_FIRST_PORT)
+  fail(`--first-port must be a port number up to ${HIGHEST_FIRST_PORT}, not "${values['first-port']}"\n\n${usage}`);
 
 const ignoreInterrupts = onInterrupt(0);
 await bootstrapProduct();

@@ -1,9 +1,10 @@
 import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import { inspect, parseArgs } from 'node:util';
+import { inspect } from 'node:util';
 import { bootstrap, bootstrapSpecs } from '../build/bootstrap.mjs';
 import { nativeCompiler } from '../build/compile.mjs';
+import { readArguments } from '../shared/arguments.mjs';
 import { fail, root } from '../shared/checkout.mjs';
 import { isInterrupted, onInterrupt, run } from '../shared/processes.mjs';
 import { saveDurations, secondsOf } from './durations.mjs';
@@ -79,23 +80,6 @@ const perform = async (job, worker, alone) => {
   return { ...result, name: job.name, ms };
 };
 
-const readArguments = () => {
-  try {
-    return parseArgs({
-      options: {
-        grep: { type: 'string', short: 'g' },
-        package: { type: 'string' },
-        shard: { type: 'string', default: '1/1' },
-        'save-durations': { type: 'boolean' },
-        help: { type: 'boolean', short: 'h' },
-      },
-      allowPositionals: true,
-    });
-  } catch (error) {
-    return fail(`${error.message}\n\n${usage}`);
-  }
-};
-
 /** Unless files or --grep narrow the run, `check` and `long` include further steps. */
 const includedSteps = { check: ['format', 'lint', 'boundaries', 'types'], long: ['properties', 'knip'] };
 
@@ -118,8 +102,15 @@ const listJobs = (names, paths, selection) => {
 };
 
 const main = async () => {
-  const { values, positionals } = readArguments();
-  if (values.help) return console.log(usage);
+  const { values, positionals } = readArguments(usage, {
+    options: {
+      grep: { type: 'string', short: 'g' },
+      package: { type: 'string' },
+      shard: { type: 'string', default: '1/1' },
+      'save-durations': { type: 'boolean' },
+    },
+    allowPositionals: true,
+  });
   if (values['save-durations'] && values.grep !== undefined) fail('--save-durations needs whole specs, so leave out --grep');
   const paths = positionals.filter((name) => !steps.has(name));
   const hasPlace = paths.length > 0 || values.package !== undefined;

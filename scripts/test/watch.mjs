@@ -1,6 +1,6 @@
 // @ts-check
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
+import { readArguments } from '../shared/arguments.mjs';
 import { fail, root } from '../shared/checkout.mjs';
 import { isInterrupted, onInterrupt, startGroup } from '../shared/processes.mjs';
 import { describeSources, waitForChange } from '../shared/watch.mjs';
@@ -16,17 +16,6 @@ Usage: npm run test:watch -- FILE ... [--grep TITLE]
 
   FILE           a spec, the end of its path, or a folder
   --grep TITLE   only tests whose title has this text or regular expression`;
-
-const readArguments = () => {
-  try {
-    return parseArgs({
-      options: { grep: { type: 'string', short: 'g' }, help: { type: 'boolean', short: 'h' } },
-      allowPositionals: true,
-    });
-  } catch (error) {
-    return fail(`${/** @type {Error} */ (error).message}\n\n${usage}`);
-  }
-};
 
 /**
  * Starts the tests, and returns a function that stops them.
@@ -45,11 +34,7 @@ const startTests = () => {
   };
 };
 
-const { values, positionals } = readArguments();
-if (values.help) {
-  console.log(usage);
-  process.exit(0);
-}
+const { positionals } = readArguments(usage, { options: { grep: { type: 'string', short: 'g' } }, allowPositionals: true });
 if (positionals.length === 0) fail(`name the spec to run\n\n${usage}`);
 // This ends the process if a path names no spec.
 findSpecs(positionals);
