@@ -1,4 +1,5 @@
 import Router from '@koa/router';
+import { withDeadline } from '@ordermill/eventing/internal';
 import type { PrincipalState } from './authentication.js';
 
 /** The result of each check: `ok` or a short description of the fault. */
@@ -13,19 +14,13 @@ export type Check = () => Promise<string>;
 /** Runs all checks at the same time, each for at most `timeoutMs`. */
 export const runChecks = async (checks: Readonly<Record<string, Check>>, { timeoutMs = 2_000 } = {}): Promise<Readiness> => {
   const results = await Promise.all(
-    Object.entries(checks).map(async ([name, check]) => [name, await run(check, timeoutMs)] as const),
+    Object.entries(checks).map(async ([name, check]) => {
+      const answer = check().catch(() => 'unreachable');
+      return [name, await withDeadline(answer, timeoutMs, () => 'no answer')] as const;
+    }),
   );
   return { ok: results.every(([, result]) => result === 'ok'), checks: Object.fromEntries(results) };
 };
-
-const run = (check: Check, timeoutMs: number): Promise<string> =>
-  new Promise((resolve) => {
-    const timeout = setTimeout(resolve, timeoutMs, 'no answer');
-    void check()
-      .catch(() => 'unreachable')
-      .then(resolve)
-      .finally(() => clearTimeout(timeout));
-  });
 
 const sharedForMs = 200;
 

@@ -188,7 +188,7 @@ const expectHarmless = async (tx: Queryable, action: Entry['action'], service: s
 
 const timerProtected = (message: string): DomainError => new DomainError('conflict', 'timer_protected', message);
 
-const earlierRelease = ({ service }: ServiceDatabase, what: string): DomainError =>
+export const earlierRelease = ({ service }: ServiceDatabase, what: string): DomainError =>
   new DomainError(
     'conflict',
     'consumer_not_running',

@@ -15,6 +15,7 @@ import type { ServiceDatabase } from '../database/service-database.js';
 import { databasesOf, findByName, noAnswerFrom, readAll } from '../database/services.js';
 import { serviceOf } from '../dead-letters/dead-letters.js';
 import { parseInvalidOption } from '../status/library-messages.js';
+import { earlierRelease } from './controls.js';
 
 const maxListed = 20;
 
@@ -29,12 +30,7 @@ export class Replays {
     const database = databasesOf(this.databases, name)[0] as ServiceDatabase;
     const { service } = database;
     const target = findByName(this.databases, serviceOf(to), (each) => each.service);
-    if (!(await hasReplays(database)))
-      throw new DomainError(
-        'conflict',
-        'consumer_not_running',
-        `${service} runs an earlier release, which cannot replay. Update it first.`,
-      );
+    if (!(await hasReplays(database))) throw earlierRelease(database, 'replay');
     // The plan checks the consumer and its inbox, so it reads the consumer's own database if the console has it.
     const consumers = target && (await hasReplays(target)) ? target : database;
     const options = { to, since: new Date(since), types, force };

@@ -3,10 +3,19 @@ import { DomainError, invalidField } from '@ordermill/kernel';
 import type { ServiceDatabase } from './service-database.js';
 
 /** The database of one service, or of all services. Throws `invalid_request` for an unknown service. */
-export const databasesOf = (databases: readonly ServiceDatabase[], service: string | undefined): readonly ServiceDatabase[] => {
-  if (service === undefined) return databases;
-  const found = findByName(databases, service, (database) => database.service);
-  if (!found) throw invalidField('service', `must be one of ${databases.map((database) => database.service).join(', ')}`);
+export const databasesOf = (databases: readonly ServiceDatabase[], service: string | undefined): readonly ServiceDatabase[] =>
+  chooseByName('service', databases, service, (database) => database.service);
+
+/** The item with that name, or all items if there is no name. Throws `invalid_request` about `field` for an unknown name. */
+export const chooseByName = <Item>(
+  field: string,
+  items: readonly Item[],
+  name: string | undefined,
+  nameOf: (item: Item) => string,
+): readonly Item[] => {
+  if (name === undefined) return items;
+  const found = findByName(items, name, nameOf);
+  if (!found) throw invalidField(field, `must be one of ${items.map(nameOf).join(', ')}`);
   return [found];
 };
 

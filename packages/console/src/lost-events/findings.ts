@@ -1,9 +1,8 @@
 // What the checks have found, for `status`, the list and the metrics. Nothing here starts a check.
 import type { LostEvent, LostEventList, LostEventQuery, SystemProblem } from '@ordermill/contracts/library';
 import { groupBy, readEventKeys } from '@ordermill/eventing/internal';
-import { invalidField } from '@ordermill/kernel';
 import type { ServiceDatabase } from '../database/service-database.js';
-import { findByName, readAll } from '../database/services.js';
+import { chooseByName, readAll } from '../database/services.js';
 import { serviceOf } from '../dead-letters/dead-letters.js';
 import { listMissing } from './log-witnesses.js';
 import type { LossChecker } from './loss-checker.js';
@@ -25,22 +24,15 @@ export const readFindings = async (
   { consumer, publisher }: Pick<LostEventQuery, 'consumer' | 'publisher'>,
 ): Promise<{ readonly findings: readonly Finding[]; readonly unavailable: readonly string[] }> => {
   const { databases } = checker.options;
-  const publishers = choose('publisher', databases, publisher, ({ service }) => service);
-  const services = choose('consumer', databases, consumer && serviceOf(consumer), ({ service }) => service);
+  const publishers = chooseByName('publisher', databases, publisher, ({ service }) => service);
+  const services = chooseByName('consumer', databases, consumer && serviceOf(consumer), ({ service }) => service);
   const { results, unavailable } = await readAll(services, async (database) => {
     const findings: Finding[] = [];
-    for (const store of choose('consumer', await checker.storesOf(database), consumer, (each) => each.consumer))
+    for (const store of chooseByName('consumer', await checker.storesOf(database), consumer, (each) => each.consumer))
       findings.push(...findingsIn(store, (await store.load()).account, publishers));
     return findings;
   });
   return { findings: results.flat(), unavailable };
-};
-
-const choose = <Item>(field: string, items: readonly Item[], name: string | undefined, nameOf: (item: Item) => string) => {
-  if (name === undefined) return items;
-  const found = findByName(items, name, nameOf);
-  if (!found) throw invalidField(field, `must be one of ${items.map(nameOf).join(', ')}`);
-  return [found];
 };
 
 const findingsIn = (

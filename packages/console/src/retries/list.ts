@@ -1,10 +1,10 @@
 import type { RetryQuery } from '@ordermill/contracts/library';
 import { firstRows } from '@ordermill/eventing/internal';
-import { invalidField, isError } from '@ordermill/kernel';
+import { isError } from '@ordermill/kernel';
 import { z } from 'zod';
 import { codeOf, withoutAccess } from '../database/errors.js';
 import type { ServiceDatabase } from '../database/service-database.js';
-import { databasesOf, findByName, readAll } from '../database/services.js';
+import { chooseByName, databasesOf, readAll } from '../database/services.js';
 import { serviceOf } from '../dead-letters/dead-letters.js';
 import { invalidCursor } from '../http/paging.js';
 import { readRetries, type Retry, retryColumns, type RetryStore, storesOf } from './stores.js';
@@ -86,10 +86,7 @@ const readEntries = async (
 const chooseConsumers = async (database: ServiceDatabase, onlyConsumer: string | undefined): Promise<readonly string[]> => {
   const recorded = (await database.consumers()).map(({ consumer }) => consumer);
   const names = [...new Set([database.service, ...recorded])].toSorted(compareNames);
-  if (onlyConsumer === undefined) return names;
-  const found = findByName(names, onlyConsumer, (name) => name);
-  if (!found) throw invalidField('consumer', `must be one of ${names.join(', ')}`);
-  return [found];
+  return chooseByName('consumer', names, onlyConsumer, (name) => name);
 };
 
 const readStore = async (

@@ -32,12 +32,7 @@ export const systemRoutes = (
   return mount(systemOperations, {
     getConsole: () => Promise.resolve({ services: databases.map(({ service }) => service), namespace, readOnly }),
     listQueues: ({ query }) => listQueues(broker, databasesOf(databases, query.service)),
-    listRelays: async ({ query }) => {
-      const { results, unavailable } = await readAll(databasesOf(databases, query.service), (database) =>
-        database.observeRelay(),
-      );
-      return { data: results, unavailable };
-    },
+    listRelays: ({ query }) => listFrom(databases, query, async (database) => [await database.observeRelay()]),
     listActivity: async ({ query }) => {
       const { results, unavailable } = await readAll(databasesOf(databases, query.service), async (database) => {
         const [relay, waiting, activity] = await Promise.all([
