@@ -9,7 +9,7 @@ describe("The console's connections to a database", () => {
     const clock = sinon.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'], shouldClearNativeTimers: true });
     const backends: (number | undefined)[] = [];
     try {
-      // The reads are frequent, as those of the check for lost events, so the connection is never closed for being idle.
+      // Like the check for lost events, this reads so often that the connection is never closed for being idle.
       for (let seconds = 0; seconds < 60; seconds += 10) {
         const [row] = await database.query<{ pid: number }>({ text: 'select pg_backend_pid() as pid' });
         backends.push(row?.pid);

@@ -23,7 +23,7 @@ describe('A log entry on a terminal', () => {
 
   it('shortens a long value', () => expect(format({ body: 'x'.repeat(10_000) }).line).to.have.length.below(250));
 
-  it('escapes control characters, also in a line that is no entry', () => {
+  it('escapes control characters, also in a line that is not a log entry', () => {
     const text = 'a\u001B[2J\n\u009B\u202E';
     const escaped = String.raw`a\u001b[2J\n\u009b\u202e`;
     expect(format({ msg: text }).line).to.equal(`order | 14:03:09 warn: ${escaped}`);
