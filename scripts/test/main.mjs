@@ -56,19 +56,19 @@ The tests start their own servers, and download missing programs into .artifacts
 
 const logs = join(root, '.artifacts/tests');
 
-const runJob = async (job, worker, stdio) => {
+const runJob = async (job, stdio) => {
   // Imported late, because it needs packages that bootstrap installs.
-  if (job.files) return (await import('./run-specs.mjs')).runSpecs(job, worker, stdio);
+  if (job.files) return (await import('./run-specs.mjs')).runSpecs(job, stdio);
   const outcome = await run(process.execPath, job.command, { cwd: root, stdio });
   return { ok: outcome === 0, detail: outcome === 0 ? '' : `exit ${outcome}` };
 };
 
 /** Runs a job and prints its result. Its output goes to a file and is shown if the job fails; a single job prints directly. */
-const perform = async (job, worker, alone) => {
+const perform = async (job, alone) => {
   const began = performance.now();
   const log = join(logs, `${job.name.replaceAll(/\W+/g, '-')}.log`);
   const output = alone ? 'inherit' : openSync(log, 'w');
-  const result = await runJob(job, worker, ['ignore', output, output]).catch(async (/** @type {unknown} */ error) => {
+  const result = await runJob(job, ['ignore', output, output]).catch(async (/** @type {unknown} */ error) => {
     if (isInterrupted()) await new Promise(() => {});
     return { ok: false, detail: inspect(error) };
   });
@@ -121,10 +121,8 @@ const main = async () => {
   const selection = { specs: findSpecs(paths, values.package), grep: values.grep, isNarrowed };
   const { part, parts } = parseShard(values.shard);
   const [major, minor] = process.versions.node.split('.').map(Number);
-  if (major === 21 || (major === 22 && minor < 13)) {
-    console.error(`ordermill: the tests need Node 20.19+, 22.13+ or 24.11+. This is ${process.versions.node}`);
-    process.exit(1);
-  }
+  if (major === 21 || (major === 22 && minor < 13))
+    fail(`the tests need Node 20.19+, 22.13+ or 24.11+. This is ${process.versions.node}`);
   const ignoreInterrupts = onInterrupt(130);
   // The tools, such as the linter, need the types of all packages.
   const runsOnlySpecs = isNarrowed && !names.some((name) => name in tools);
@@ -140,8 +138,7 @@ const main = async () => {
   const jobs = listJobs([...new Set(names)], paths, selection);
   const ownJobs = jobs.toSorted((a, b) => b.seconds - a.seconds).filter((_job, index) => index % parts === part - 1);
   console.log(`\nRunning ${ownJobs.length} jobs, ${workers} at a time; their output is in .artifacts/tests\n`);
-  const results = await performAll(ownJobs, { workers, maxHeavy }, (job, worker) => perform(job, worker, ownJobs.length === 1));
-  await stopTestPostgres();
+  const results = await performAll(ownJobs, { workers, maxHeavy }, (job) => perform(job, ownJobs.length === 1));
   if (runsOnlySpecs && results.every(({ ok, passed, skipped }) => ok && !passed && !skipped))
     fail('no test matches. To search the slower specs too, name their folder: npm test -- FOLDER --grep TITLE');
   if (values['save-durations']) saveDurations(results);

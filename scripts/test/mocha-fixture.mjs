@@ -77,7 +77,7 @@ export const mochaGlobalSetup = async function () {
   if (isJob || process.argv.includes('--dry-run')) return;
   const { startTestPostgres, stopTestPostgres } = await import('@ordermill/testbed');
   stopPostgres = stopTestPostgres;
-  process.env.TEST_DATABASE_URL = await startTestPostgres(0);
+  process.env.TEST_DATABASE_URL = (await startTestPostgres()).url;
 };
 
 /** @type {() => Promise<void> | undefined} */

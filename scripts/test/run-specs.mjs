@@ -39,8 +39,8 @@ const brokerFor = async ({ level, folder, needsBroker }, server) => {
   return undefined;
 };
 
-/** The Node.js and the environment of a job. */
-const setupFor = async (job, worker) => {
+/** The Node.js, the environment and the PostgreSQL server of a job. */
+const setupFor = async (job) => {
   const settings = {
     ORDERMILL_TEST_JOB: 'true',
     TEST_FEW_PROPERTY_RUNS: String(job.hasFewRuns),
@@ -52,15 +52,15 @@ const setupFor = async (job, worker) => {
   // Downloading a server blocks this process, so the jobs that need none start first.
   await setImmediate();
   const other = await provideOtherVersions(job.level);
-  const database = await startTestPostgres(worker, other?.postgres);
   const broker = await brokerFor(job, other?.rabbitmq);
-  const env = { ...process.env, ...other?.env, ...settings, TEST_DATABASE_URL: database, TEST_AMQP_URL: broker };
-  return { node: other?.node ?? process.execPath, env };
+  const database = await startTestPostgres(other?.postgres);
+  const env = { ...process.env, ...other?.env, ...settings, TEST_DATABASE_URL: database.url, TEST_AMQP_URL: broker };
+  return { node: other?.node ?? process.execPath, env, database };
 };
 
-export const runSpecs = async (job, worker, stdio) => {
+export const runSpecs = async (job, stdio) => {
   const { files, grep } = job;
-  const { node, env } = await setupFor(job, worker);
+  const { node, env, database } = await setupFor(job);
   const only = process.env.CI === 'true' ? ['--forbid-only'] : [];
   /** @type {{ passed: number, failed: number, skipped: number } | undefined} */
   let seen;
@@ -78,6 +78,7 @@ export const runSpecs = async (job, worker, stdio) => {
       }, EXIT_TIMEOUT_MS).unref();
     },
   });
+  await database?.stop();
   if (left) return { ...seen, ok: false, detail: 'the tests have ended, but an open handle keeps the process alive' };
   if (!seen) return { ok: false, detail: `mocha ended without a result (${outcome})` };
   const { passed, failed, skipped } = seen;

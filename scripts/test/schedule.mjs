@@ -18,7 +18,7 @@ const mayStart = (job, running, maxHeavy) => {
  * @template Result
  * @param {readonly Job[]} jobs
  * @param {{ workers: number, maxHeavy: number }} limits
- * @param {(job: Job, worker: number) => Promise<Result>} perform
+ * @param {(job: Job) => Promise<Result>} perform
  * @returns {Promise<Result[]>}
  */
 export const performAll = async (jobs, { workers, maxHeavy }, perform) => {
@@ -28,8 +28,8 @@ export const performAll = async (jobs, { workers, maxHeavy }, perform) => {
   const running = new Map();
   /** @type {Result[]} */
   const results = [];
-  /** @type {(worker: number) => Promise<void>} */
-  const work = async (worker) => {
+  /** @type {() => Promise<void>} */
+  const work = async () => {
     while (waiting.length > 0) {
       const job = waiting.find((each) => mayStart(each, [...running.keys()], maxHeavy));
       if (job === undefined) {
@@ -37,11 +37,11 @@ export const performAll = async (jobs, { workers, maxHeavy }, perform) => {
         continue;
       }
       waiting.splice(waiting.indexOf(job), 1);
-      const result = perform(job, worker).finally(() => running.delete(job));
+      const result = perform(job).finally(() => running.delete(job));
       running.set(job, result);
       results.push(await result);
     }
   };
-  await Promise.all(Array.from({ length: workers }, (_, worker) => work(worker)));
+  await Promise.all(Array.from({ length: workers }, work));
   return results;
 };

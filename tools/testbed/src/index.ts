@@ -27,4 +27,4 @@ export { skipBecause } from './skips.js';
 export { failEachStatement, type StatementFault, type StatementProxy } from './statement-proxy.js';
 export { ServiceProcess, System } from './system.js';
 export { eventually, until } from './wait.js';
-export { startTestPostgres, stopTestPostgres } from './worker-postgres.js';
+export { startTestPostgres, stopTestPostgres } from './test-postgres.js';

@@ -48,6 +48,7 @@ export const startPostgres = async (
   const port = await freePort();
   let running: { readonly crash: () => Promise<void> } | undefined;
   const start = async () => (running = await startEmbeddedPostgres({ dataDir, port, bin }));
+  process.setMaxListeners(process.getMaxListeners() + 1); // a run of the tests starts a server for each job
   process.once('exit', () => void running?.crash());
   let server = start();
   return {

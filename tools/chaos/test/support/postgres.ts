@@ -24,13 +24,9 @@ export const listDatabases = (serverUrl: string): Promise<readonly string[]> =>
     return rows.map(({ datname }) => datname);
   });
 
-/** The server of worker 0 is the one that Mocha's fixture starts. */
-let lastWorker = 0;
-
 /** Starts a private PostgreSQL that does not wait for the disk, for tests that kill only its clients. `stopTestPostgres` stops it. */
 export const startQuickPostgres = async () => {
-  lastWorker += 1;
-  const url = await startTestPostgres(lastWorker);
+  const { url } = await startTestPostgres();
   await withDatabase(url, 'postgres', async (client) => {
     await client.query('alter system set fsync = off');
     await client.query('select pg_reload_conf()');

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { dirname, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { expect } from 'chai';
 import { outputOf } from '../../src/commands.js';
 import {
@@ -66,6 +67,19 @@ describe('npm test', () => {
     expect({ code, connections }, output).to.deep.equal({ code: 0, connections: 0 });
   });
 
+  it("stops a job's server with the job, so that the databases of a long run do not fill the memory", async () => {
+    const runner = pathToFileURL(join(repository, 'scripts/test/run-specs.mjs')).href;
+    const script = `import('${runner}').then(async ({ runSpecs }) => {
+      const { ok } = await runSpecs({ level: 'int', folder: '', files: [process.env.SPEC] }, ['ignore', 'ignore', 'ignore']);
+      const children = child_process.spawnSync('pgrep', ['-P', String(process.pid), 'postgres'], { encoding: 'utf8' });
+      console.log(JSON.stringify({ ok, servers: children.stdout }));
+      process.exit();
+    })`;
+    const { exited, stdout, stderr } = startProgram('--eval', { SPEC: databaseSpec }, [script]);
+    await exited;
+    expect(stdout(), stderr()).to.contain('{"ok":true,"servers":""}');
+  });
+
   it('ends with the skipped tests, and the command that installs what they lack', async () => {
     for (const name of ['docker', 'docker-compose'])
       await writeFile(join(directory, name), '#!/bin/sh\nexit 1\n', { mode: 0o755 });
@@ -113,7 +127,7 @@ describe('After kill -9 of the tests', () => {
     "net.createServer().listen(Number(process.env.PORT ?? 0), '127.0.0.1', function () { console.log(':' + this.address().port + '/'); })";
   // Each prints the port between a colon and a slash.
   const starts = {
-    'the shared PostgreSQL server': 'console.log(await testbed.startTestPostgres(0))',
+    "a job's PostgreSQL server": 'console.log((await testbed.startTestPostgres()).url)',
     'a private PostgreSQL server': 'console.log((await testbed.startPostgres(process.env.DATA_DIR)).url)',
     'a program': "console.log(await testbed.startProgram('--eval', {}, [process.env.SERVER]).says(/:\\d+\\//))",
     'a shell command': `const port = await testbed.freePort();

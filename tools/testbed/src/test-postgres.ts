@@ -8,7 +8,7 @@ import { type PrivatePostgres, startPostgres } from './servers.js';
 
 type Server = Pick<PrivatePostgres, 'url' | 'stop'>;
 
-const servers = new Map<string, Promise<Server>>();
+const servers: Promise<Server>[] = [];
 
 /**
  * Uses memory if more than 8 GiB are free. Specs create many databases, and `drop database` can time out while a slow disk writes a
@@ -61,14 +61,13 @@ const start = async (bin?: string): Promise<Server> => {
   };
 };
 
-/** Starts a PostgreSQL server for one worker of the tests, and resolves with its URL. Specs that run at the same time must not share databases. */
-export const startTestPostgres = async (worker: number, bin?: string): Promise<string> => {
-  const key = `${worker} ${bin}`;
-  const server = servers.get(key) ?? start(bin);
-  servers.set(key, server);
-  return (await server).url;
+/** Starts a PostgreSQL server whose `stop` deletes its data. Specs leave their databases behind, so no server should outlive its job. */
+export const startTestPostgres = (bin?: string): Promise<Server> => {
+  const server = start(bin);
+  servers.push(server);
+  return server;
 };
 
 export const stopTestPostgres = async (): Promise<void> => {
-  await Promise.all([...servers.values()].map((server) => server.then(({ stop }) => stop()).catch(() => undefined)));
+  await Promise.all(servers.map((server) => server.then(({ stop }) => stop()).catch(() => undefined)));
 };
