@@ -5,6 +5,7 @@ import { text } from 'node:stream/consumers';
 import { Worker } from 'node:worker_threads';
 import { forEveryService } from '@ordermill/contracts';
 import { createLogger, HttpServer } from '@ordermill/service-kit';
+import { freePort } from '@ordermill/testbed';
 import { afterEach } from 'mocha';
 import type { AccessControl } from '../../src/access-control.js';
 import { createGateway, type GatewayOptions } from '../../src/gateway.js';
@@ -36,15 +37,8 @@ export const listening = async (listener: RequestListener, options: ServerOption
   return urlOf(server);
 };
 
-/** Returns a URL that refuses connections. */
-export const unusedUrl = async (): Promise<string> => {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const url = urlOf(server);
-  server.close();
-  await once(server, 'close');
-  return url;
-};
+/** Returns a URL that refuses connections. Its port is reserved, because the kernel may give a closed server's port to the next server. */
+export const unusedUrl = async (): Promise<string> => `http://127.0.0.1:${await freePort()}`;
 
 const blockedServer = `
   const { parentPort } = require('node:worker_threads');

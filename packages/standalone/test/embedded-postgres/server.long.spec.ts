@@ -1,3 +1,4 @@
+import { freePort } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { EventEmitter, once } from 'node:events';
 import { mkdir, readFile, stat, writeFile } from 'node:fs/promises';
@@ -114,10 +115,8 @@ describe('Embedded PostgreSQL', () => {
   it('takes another port when another program has taken the first one', () =>
     inUsedDirectory(async (dataDir) => {
       const taken = createServer().listen(0, '127.0.0.1');
-      const free = createServer().listen(0, '127.0.0.1');
-      await Promise.all([once(taken, 'listening'), once(free, 'listening')]);
-      const ports = [taken, free].map((server) => (server.address() as AddressInfo).port);
-      await once(free.close(), 'close');
+      await once(taken, 'listening');
+      const ports = [(taken.address() as AddressInfo).port, await freePort()];
       const { postgres: program } = await findPrograms();
       const home = join(dataDir, 'postgres');
       const user = await findServerUser(dataDir, home, program);
