@@ -10,7 +10,7 @@ import { repository } from './releases/records.js';
 import { temporaryDirectory } from './servers.js';
 
 /** The release from which the cluster test upgrades. */
-export const previousRelease = { version: '0.10.0', commit: 'd834015535c6b96f25a7c7815f76f6e3045b3f96' };
+export const previousRelease = { version: '0.11.0', commit: 'eb9e94252c2a39b722f4cfa4888f83d6cd82b531' };
 
 export const currentVersion = (): string => (readJson(repository, 'lerna.json') as { readonly version: string }).version;
 

@@ -27,6 +27,7 @@ describe('Records of releases', () => {
       '0.8.0',
       '0.9.0',
       '0.10.0',
+      '0.11.0',
     ]);
     expect(changedRecords(recordsDirectory)).to.deep.equal([]);
   });
