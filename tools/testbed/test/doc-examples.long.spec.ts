@@ -91,7 +91,7 @@ const readCommentExamples = (): readonly Example[] => {
   return examples;
 };
 
-/** The packages' READMEs are compiled with the packed packages, in packed/packages.long.spec.ts. */
+/** The packages' READMEs are compiled with the packed packages, in packed/installed-packages.release.spec.ts. */
 const readReadmeExamples = (): readonly Example[] =>
   [...read('README.md').matchAll(/^```ts\n([^]*?)^```$/gm)].map(([, program = '']) => ({ path: 'README.md', program }));
 

@@ -33,7 +33,7 @@ describe('The tarball', () => {
         it('passes attw with every module resolution, for entries with a CommonJS copy', () => runAttw('strict', dual));
 
       // This profile leaves out node10, which cannot read `exports`, and `require` in Node 16, which cannot load ES modules. These entries support
-      // neither. Every Node that we support can require them, which packages.long.spec.ts tests.
+      // neither. Every Node that we support can require them, which installed-packages.release.spec.ts tests.
       if (esmOnly.length > 0) it('passes attw, for entries that are ES modules only', () => runAttw('esm-only', esmOnly));
     });
 });

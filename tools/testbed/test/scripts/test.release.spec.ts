@@ -84,10 +84,10 @@ describe('npm test', () => {
     for (const name of ['docker', 'docker-compose'])
       await writeFile(join(directory, name), '#!/bin/sh\nexit 1\n', { mode: 0o755 });
     const env = { PATH: `${directory}:${process.env['PATH']}` };
-    const { code, output } = await run('scripts/test/main.mjs', ['containers/compose.long.spec.ts'], env);
+    const { code, output } = await run('scripts/test/main.mjs', ['containers/compose.release.spec.ts'], env);
     expect(code, output).to.equal(0);
     expect(output).to.match(
-      /Skipped tests\n +\d+ +\S+compose.long.spec.ts\n\n.*TEST_INSTALL_DOCKER=true.*\n\nPassed with skipped/,
+      /Skipped tests\n +\d+ +\S+compose.release.spec.ts\n\n.*TEST_INSTALL_DOCKER=true.*\n\nPassed with skipped/,
     );
   });
 });
