@@ -19,7 +19,7 @@ const warnings = {
 };
 
 const forTokens = ['AUTH_MODE', 'OIDC_ISSUER', 'OIDC_AUDIENCE'];
-const forPayments = ['IDEMPOTENCY_SECRET', 'PAYMENT_GATEWAY', 'STRIPE_SECRET_KEY', 'STRIPE_WEBHOOK_SECRET'];
+const forPayments = ['IDEMPOTENCY_SECRET', 'PAYMENT_GATEWAY', 'STRIPE_SECRET_KEY', 'STRIPE_WEBHOOK_SECRET', 'CARD_ENTRY'];
 const upstreams = ['ORDER_URL', 'PAYMENT_URL', 'VOUCHER_URL', 'EVENT_STORE_URL', 'OPERATIONS_URL'];
 
 // The webhook service is built like any added service. The console keeps running without a database, so that it can report that.
@@ -32,7 +32,11 @@ const programs = [
   { name: 'webhook', needs: ['DATABASE_URL', 'AMQP_URL', 'WEBHOOK_SECRET'], waitsFor: ['broker'] },
   { name: 'gateway', needs: ['DATABASE_URL', ...upstreams, ...forTokens], waitsFor: ['provider'] },
   { name: 'operations', needs: ['DATABASE_URL', 'AMQP_URL', ...forTokens], waitsFor: ['database', 'broker', 'provider'] },
-  { name: 'standalone', needs: [...forTokens, ...forPayments, 'WEBHOOK_SECRET'], waitsFor: ['broker', 'provider'] },
+  {
+    name: 'standalone',
+    needs: ['DATABASE_URL', 'DATA_DIR', 'ORDER_PLACEMENT', 'FULFILMENT', ...forTokens, ...forPayments, 'WEBHOOK_SECRET'],
+    waitsFor: ['broker', 'provider'],
+  },
 ] as const;
 
 const prefix = 'failed_start';

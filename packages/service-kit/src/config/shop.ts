@@ -30,16 +30,27 @@ const risks = [
   },
 ] as const;
 
-/** In production, `warnings` has each setting that is unset; with `service`, only those that this service enforces. */
-export const readShopSettings = (env: Environment, service?: string): ShopSettings => {
+const unsetInProduction = (env: Environment): readonly (typeof risks)[number][] =>
+  env['NODE_ENV'] === 'production' ? risks.filter(({ setting }) => !env[setting]?.trim()) : [];
+
+/** For `checkEnvironment`: in production, a program must set each rule of the shop that one of its services enforces. */
+export const requiredShopSettings = (services: readonly { readonly name: string }[]): z.ZodType =>
+  z.record(z.string(), z.string()).superRefine((env, context) => {
+    for (const { setting, service, risk, safe } of unsetInProduction(env)) {
+      if (!services.some(({ name }) => name === service)) continue;
+      const demo = shopSettings.shape[setting].parse(undefined);
+      const message = `must be set while NODE_ENV is production: set it to ${safe}, or to ${demo} if you accept that ${risk}`;
+      context.addIssue({ code: 'custom', path: [setting], message });
+    }
+  });
+
+/** In production, `warnings` has each setting that is unset. The services refuse to start then, but the gateway has its own environment. */
+export const readShopSettings = (env: Environment): ShopSettings => {
   const values = readEnvironment(env, shopSettings);
-  const unset = env['NODE_ENV'] === 'production' ? risks.filter(({ setting }) => !env[setting]?.trim()) : [];
-  const warnings = unset
-    .filter((risk) => service === undefined || risk.service === service)
-    .map(({ setting, risk, safe }) => ({
-      setting,
-      message: `${setting} is not set, so ${risk}. Set it to ${safe}, or to ${values[setting]} to keep this.`,
-    }));
+  const warnings = unsetInProduction(env).map(({ setting, service }) => ({
+    setting,
+    message: `${setting} is not set for every program, so the portal may offer what the shop refuses. Set it as for the ${service} service.`,
+  }));
   return {
     orderPlacement: values.ORDER_PLACEMENT,
     fulfilment: values.FULFILMENT,

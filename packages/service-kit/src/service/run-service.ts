@@ -24,7 +24,7 @@ import { approvalSettings } from '../config/service-names.js';
 import { authSettings, warnAboutProvider, warnAboutStaticTokens } from '../auth/settings.js';
 import { idempotencySettings, retentionSettings, runnerSettings } from '../config/settings.js';
 import { subscribersOf } from '../config/subscribers.js';
-import { readShopSettings, shopSettings, warnAboutShopSettings } from '../config/shop.js';
+import { requiredShopSettings, shopSettings } from '../config/shop.js';
 
 export interface RunServiceOptions {
   /** Queues of other services to create before this one publishes, beyond those for WEBHOOK_URL and ORDER_APPROVALS. */
@@ -90,13 +90,13 @@ const runUntil = async (
     shopDatabaseSettings,
     ...coreSettings,
     shopSettings,
+    requiredShopSettings([module]),
     retentionSettings,
     approvalSettings,
     module.settings,
   ]);
   const { HOST: host, PORT: port, DATABASE_URL, AMQP_URL, LOG_LEVEL } = readEnvironment(env, runnerSettings);
   const log = createLogger(LOG_LEVEL, { service: module.name });
-  warnAboutShopSettings(readShopSettings(env, module.name), log);
   const subscribers = { ...subscribersOf(env), ...options.subscribers };
   const common = { env, databaseUrl: DATABASE_URL, broker: AMQP_URL, subscribers, log, stopping };
   const guard = new VirtualHostGuard(AMQP_URL, { env, log });

@@ -16,6 +16,7 @@ import type { Logger } from 'pino';
 import { shopDatabaseSettings } from '../config/databases.js';
 import { approvalSettings } from '../config/service-names.js';
 import { idempotencySettings, retentionSettings } from '../config/settings.js';
+import { requiredShopSettings } from '../config/shop.js';
 import { subscribersOf } from '../config/subscribers.js';
 import { isTypeOrmService, type TypeOrmService } from '../typeorm/definition.js';
 import { inProcessBus, rabbitMqBus } from './bus.js';
@@ -70,6 +71,7 @@ export const startServices = async (options: StartServicesOptions): Promise<Embe
   checkEnvironment(env, [
     ...coreSettings,
     shopDatabaseSettings,
+    requiredShopSettings(modules),
     retentionSettings,
     approvalSettings,
     ...modules.map(({ settings }) => settings),

@@ -1,16 +1,27 @@
-import type { Environment } from '@ordermill/http-kit';
+import { checkEnvironment, type Environment } from '@ordermill/http-kit';
 import { expect } from 'chai';
-import { readShopSettings } from '../../src/config/shop.js';
+import { readShopSettings, requiredShopSettings } from '../../src/config/shop.js';
 
-const warnedAbout = (env: Environment, service?: string): readonly string[] =>
-  readShopSettings(env, service).warnings.map(({ setting }) => setting);
+const production = { NODE_ENV: 'production' };
+const warnedAbout = (env: Environment): readonly string[] => readShopSettings(env).warnings.map(({ setting }) => setting);
+const start =
+  (env: Environment, ...services: string[]) =>
+  () =>
+    checkEnvironment(env, [requiredShopSettings(services.map((name) => ({ name })))]);
 
 describe('The settings of a shop', () => {
-  it('give a warning for each one that is unset in production', () => {
-    const production = { NODE_ENV: 'production' };
+  it('are required in production by the services that enforce them, and named together with their safe values', () => {
+    expect(start(production, 'order', 'payment')).to.throw(
+      /ORDER_PLACEMENT: .*storefront.*\n +FULFILMENT: .*manual.*\n +CARD_ENTRY: .*hosted/,
+    );
+    expect(start({ ...production, ORDER_PLACEMENT: 'customer', FULFILMENT: ' ' }, 'order')).to.throw(/:\n +FULFILMENT: .*$/);
+    expect(start({ ...production, CARD_ENTRY: 'direct' }, 'payment', 'voucher')).not.to.throw();
+    expect(start({}, 'order', 'payment')).not.to.throw();
+  });
+
+  it('give the other programs a warning for each one that is unset in production', () => {
     expect(warnedAbout({})).to.deep.equal([]);
     expect(warnedAbout(production)).to.deep.equal(['ORDER_PLACEMENT', 'FULFILMENT', 'CARD_ENTRY']);
-    expect(warnedAbout(production, 'payment')).to.deep.equal(['CARD_ENTRY']);
     expect(warnedAbout({ ...production, ORDER_PLACEMENT: 'customer', FULFILMENT: '', CARD_ENTRY: 'hosted' })).to.deep.equal([
       'FULFILMENT',
     ]);
