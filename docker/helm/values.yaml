@@ -29,7 +29,7 @@ resources:
 
 # Environment variables by group: all; services (all programs except the gateway); one program, also your own; migrate (the migration job).
 # WEBHOOK_URL in the group services adds the program webhook.
-# DATABASE_LAYOUT and DATABASE_PREFIX belong in the group all. They are the only variables of that group that the migration job gets too.
+# DATABASE_LAYOUT, DATABASE_PREFIX and DATABASE_ALLOWED_ROLES belong in the group all. The migration job gets no other variable of that group.
 # {{ .program }} is the name of the program. $(NAME) inserts a variable of `secrets`.
 env:
   all:
@@ -52,7 +52,7 @@ caSecret: ''
 # Creates a ServiceMonitor, so that the Prometheus Operator reads the metrics of all programs except the gateway.
 serviceMonitor: false
 
-# Without a host there is no Ingress.
+# Without a host there is no Ingress. A host is refused together with the development tokens above.
 ingress:
   host: ''
   # An IngressClass such as nginx, or gce for the load balancer of Google Kubernetes Engine.

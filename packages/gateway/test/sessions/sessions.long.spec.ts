@@ -79,7 +79,7 @@ describe('Sign-in with static tokens', () => {
   });
 
   it('restricts the cookie to HTTPS if the public URL is https', async () => {
-    const { browser } = await signedIn('demo', { PUBLIC_URL: 'https://shop.example' });
+    const { browser } = await signedIn('demo', { PUBLIC_URL: 'https://shop.example', ALLOW_STATIC_AUTH: 'true' });
     expect(browser.setCookies[0]).to.match(/^__Host-ordermill=[\w-]{43}; Path=\/; HttpOnly; SameSite=Lax; Secure;/);
   });
 
@@ -101,7 +101,7 @@ describe('Sign-in with static tokens', () => {
   });
 
   for (const [what, env] of [
-    ['the host of its public URL', { PUBLIC_URL: 'https://shop.example' }],
+    ['the host of its public URL', { PUBLIC_URL: 'https://shop.example', ALLOW_STATIC_AUTH: 'true' }],
     ['any host if other machines can connect and there is no public URL', { HOST: '0.0.0.0', ALLOW_STATIC_AUTH: 'true' }],
   ] as const)
     it(`accepts ${what}`, async () => {

@@ -28,7 +28,7 @@ export const createPaymentService = async (
   const log = pino({ level: 'trace' }, { write: (line: string) => void logged.push(line) });
   const bus = inProcessBus(() => service.database, log);
   const service: Service = await createService(module, {
-    env: { AUTH_STATIC_TOKENS: 'user=demo,admin=ann:admin', API_KEYS, ...settings },
+    env: { AUTH_STATIC_TOKENS: 'user=demo,admin=ann:admin', ALLOW_STATIC_AUTH: 'true', API_KEYS, ...settings },
     databaseUrl: testServerUrl(),
     databaseName,
     bus,

@@ -25,6 +25,7 @@ export const createAuthenticator = (settings: AuthSettings): Authenticator => {
 const variables = z.object({
   NODE_ENV: z.string().optional(),
   HOST: listenSettings.shape.HOST,
+  PUBLIC_URL: z.string().optional(),
   ALLOW_STATIC_AUTH: z.enum(['true', 'false'], 'must be true or false').default('false'),
   AUTH_MODE: z.enum(['static', 'oidc'], 'must be static, for development, or oidc').default('static'),
   AUTH_STATIC_TOKENS: z.string().optional(),
@@ -50,12 +51,23 @@ export const authSettings = variables.transform((values, context): AuthSettings 
   return { ...ofUsers, apiKeys: readApiKeys(values.API_KEYS, (message) => refuse('API_KEYS', message)) };
 });
 
-const staticAuth = ({ HOST, ALLOW_STATIC_AUTH, AUTH_STATIC_TOKENS }: Variables, refuse: Refuse): StaticAuth => {
-  if (!isLoopback(HOST) && ALLOW_STATIC_AUTH !== 'true')
+/** An invalid URL counts as local: the gateway refuses it, and a host application may use the name for something else. */
+const isLocalUrl = (url: string): boolean => {
+  const hostname = URL.parse(url)?.hostname;
+  return !hostname || isLoopback(hostname) || hostname.endsWith('.localhost');
+};
+
+const staticAuth = ({ HOST, PUBLIC_URL, ALLOW_STATIC_AUTH, AUTH_STATIC_TOKENS }: Variables, refuse: Refuse): StaticAuth => {
+  const refuseUnlessAllowed = (reason: string, remedy: string): void => {
+    if (ALLOW_STATIC_AUTH === 'true') return;
     refuse(
       'AUTH_MODE',
-      `must not be static, which is for development, while HOST is ${HOST}, where other machines can connect: set HOST=127.0.0.1, or ALLOW_STATIC_AUTH=true in a network that you trust`,
+      `must not be static, which is for development, while ${reason}, where other machines can connect: set ${remedy}, or ALLOW_STATIC_AUTH=true in a network that you trust`,
     );
+  };
+  if (!isLoopback(HOST)) refuseUnlessAllowed(`HOST is ${HOST}`, 'HOST=127.0.0.1');
+  if (PUBLIC_URL && !isLocalUrl(PUBLIC_URL))
+    refuseUnlessAllowed(`PUBLIC_URL names ${new URL(PUBLIC_URL).hostname}`, 'AUTH_MODE=oidc');
   return { mode: 'static', tokens: readStaticTokens(AUTH_STATIC_TOKENS, (message) => refuse('AUTH_STATIC_TOKENS', message)) };
 };
 

@@ -199,6 +199,20 @@ describe('authSettings', () => {
     expect(at('0.0.0.0', { ALLOW_STATIC_AUTH: 'true', NODE_ENV: 'production' })[0]).to.match(/^AUTH_MODE: must not be static/);
   });
 
+  it('rejects static tokens at a public address, unless ALLOW_STATIC_AUTH is set', () => {
+    const at = (PUBLIC_URL: string, more = {}) => problemsOf({ AUTH_STATIC_TOKENS: 't=u', PUBLIC_URL, ...more }, authSettings);
+    for (const url of ['http://localhost:8000', 'http://127.0.0.1', 'http://[::1]:80', 'https://shop.localhost', '/of-a-host'])
+      expect(at(url), url).to.deep.equal([]);
+    for (const url of [
+      'https://shop.example',
+      'HTTPS://localhost.example/',
+      'https://192.168.1.5',
+      'https://localhost@shop.example',
+    ])
+      expect(at(url)[0], url).to.match(/^AUTH_MODE: must not be static.*PUBLIC_URL names.*ALLOW_STATIC_AUTH=true/);
+    expect(at('https://shop.example', { ALLOW_STATIC_AUTH: 'true' })).to.deep.equal([]);
+  });
+
   it('requires an HTTPS issuer and an audience for oidc, and no static token', () => {
     const oidc = { AUTH_MODE: 'oidc', OIDC_ISSUER: 'https://accounts.google.com', OIDC_AUDIENCE: 'shop' };
     expect(readEnvironment({ ...oidc, NODE_ENV: 'production' }, authSettings)).to.deep.equal({

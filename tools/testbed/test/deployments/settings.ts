@@ -57,7 +57,7 @@ export const composeDeployment = (shell: Environment): Deployment => {
   };
 };
 
-/** What `helm install` runs with these values, such as `ingress.host=shop.example`. Variables from Secrets are left out. */
+/** What `helm install` runs with these values, such as `replicas.max=2`. Variables from Secrets are left out. */
 export const chartDeployment = async (helm: string, values: readonly string[]): Promise<Deployment> => {
   const options = values.flatMap((value) => ['--set-string', value]);
   const { stdout } = await promisify(execFile)(helm, ['template', 'ordermill', join(repository, 'docker/helm'), ...options]);

@@ -39,12 +39,23 @@ describe('the Helm chart', () => {
     });
   }
 
-  for (const [name, value] of Object.entries({ DATABASE_PREFIX: 'staging', DATABASE_LAYOUT: 'shared' }))
+  for (const [name, value] of Object.entries({
+    DATABASE_PREFIX: 'staging',
+    DATABASE_LAYOUT: 'shared',
+    DATABASE_ALLOWED_ROLES: 'reports',
+  }))
     it(`gives ${name} to every program and migration, or to none`, async () => {
       const pods = podsOf(await render(...production, '--set', `env.all.${name}=${value}`));
       for (const { env } of pods.flatMap(({ containers }) => containers)) expect(env).to.deep.include({ name, value });
       expect(await render('--set', `env.services.${name}=${value}`).catch(String)).to.include('move it to env.all');
     });
+
+  it('refuses an Ingress together with the development tokens', async () => {
+    const ingress = ['--set', 'ingress.host=shop.example'];
+    expect(await render(...ingress).catch(String)).to.include('would publish the development tokens');
+    expect(await render(...ingress, '--set', 'env.gateway.AUTH_MODE=oidc').catch(String)).to.include('would publish');
+    expect(await render(...ingress, '--set', 'env.all.AUTH_MODE=oidc')).to.include('kind: Ingress');
+  });
 
   it('renders valid objects for KEDA', async () => {
     const rendered = await render(...production, '--set', 'keda.managementUrl=http://ordermill-rabbitmq:15672/');
