@@ -32,7 +32,11 @@ describe('The commands beside a production shop without DATABASE_URL', () => {
     settings = {
       NODE_ENV: 'production',
       PORT: String(await freePort()),
+      DATA_DIR: join(cwd, '.data'),
       DATABASE_PREFIX: 'shop',
+      ORDER_PLACEMENT: 'storefront',
+      FULFILMENT: 'manual',
+      CARD_ENTRY: 'hosted',
       PUBLIC_URL: 'https://shop.example.org',
       AUTH_MODE: 'oidc',
       OIDC_ISSUER: absentProvider,
@@ -56,9 +60,13 @@ describe('The commands beside a production shop without DATABASE_URL', () => {
     await rm(cwd, { recursive: true });
   });
 
-  it('warn about the embedded database, as the log does', async () => {
-    await shop.printed('DATABASE_URL is not set');
-    expect((await run('status')).output).to.match(/^Warning: .*DATABASE_URL is not set/m);
+  it('report a role that would get the tables of a service', async () => {
+    await sql('shop_voucher', 'create role anon; alter default privileges grant select on tables to anon');
+    const { code, output } = await run('status');
+    await sql('shop_voucher', /alter default privileges.* from anon/.exec(output.replaceAll(/\s+/g, ' '))?.[0] ?? '');
+    expect(code).to.equal(1);
+    expect(output).to.match(/voucher: .*grants the shop's tables to anon.*DATABASE_ALLOWED_ROLES/);
+    expect((await run('status')).output).not.to.contain('anon');
   });
 
   it('include an added service, but no other shop and no unrelated database', async () => {

@@ -78,7 +78,7 @@ describe('Approvals, for an operator', () => {
   });
 
   it('can be corrected in a dead letter, but not given to another service', () => {
-    const shopRules = shopApplication([], []);
+    const shopRules = shopApplication([], { warnings: [], allowedRoles: [] });
     const subject = '01a1fcaa-8b52-7417-a60b-52b7150fb667';
     const answer = (source: string, reason: unknown): Buffer =>
       Buffer.from(

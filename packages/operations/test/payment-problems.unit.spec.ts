@@ -87,7 +87,7 @@ describe('The problems of payments', () => {
 
 describe('A failed refund in a journey', () => {
   it('is internal if an earlier release stored it', () => {
-    const application = shopApplication([], []);
+    const application = shopApplication([], { warnings: [], allowedRoles: [] });
     const stored = { type: 'payment.refund-failed', source: '/payment', data: { refundId: 'r1', code: 'declined' } };
     expect(application.isInternal(stored)).to.equal(true);
     expect(application.isInternal({ ...stored, data: { ...stored.data, amount: '20.00' } })).to.equal(false);

@@ -11,6 +11,8 @@ import { eraseUser, exportUser } from './user-data.js';
 export interface OperationsOptions extends ConsoleOptions {
   /** Warnings about the settings of the shop, for the overview. */
   readonly warnings?: readonly string[];
+  /** Database roles that may use the shop's tables. Any other such role is a problem. */
+  readonly allowedRoles?: readonly string[];
   /** The demonstration of a crash, in development only. */
   readonly crashTest?: { start(): CrashTest; last(): CrashTest | undefined };
 }
@@ -23,7 +25,7 @@ export class Operations extends OperationsConsole {
 }
 
 const shopExtension =
-  ({ warnings = [], crashTest }: OperationsOptions): Extend =>
+  ({ warnings = [], allowedRoles = [], crashTest }: OperationsOptions): Extend =>
   ({ sources, namespace, expectWritable }) => {
     const isShop = namespace === shopNamespace;
     const closing = new AbortController();
@@ -36,7 +38,7 @@ const shopExtension =
     measureFailingEvents(databases, closing.signal);
     const stopMeasuring = measurePayments(isShop ? databases : []);
     return {
-      application: isShop ? shopApplication(databases, warnings, checkBroker) : anyApplication,
+      application: isShop ? shopApplication(databases, { warnings, allowedRoles }, checkBroker) : anyApplication,
       routes: [...(isShop ? [userRoutes(sources, expectWritable)] : []), ...(crashTest ? [crashTestRoutes(crashTest)] : [])],
       onAccounts: (checker) => measureLosses(checker, closing.signal),
       close: () => {

@@ -18,6 +18,7 @@ import {
 } from '@ordermill/eventing/event-sourcing';
 import { DomainError } from '@ordermill/kernel';
 import { findOrderByNumber } from '@ordermill/order-core/operations';
+import { readExposure } from '@ordermill/service-kit';
 import { orderProblems } from './order-problems.js';
 import { paymentProblems } from './payment-problems.js';
 
@@ -26,10 +27,15 @@ export const shopNamespace = 'ordermill';
 
 const statusAfter: Readonly<Record<string, OrderStatus>> = orderStatusAfter;
 
-/** `warnings` are about the settings of the shop. */
+interface ShopChecks {
+  /** About the settings of the shop. */
+  readonly warnings: readonly string[];
+  readonly allowedRoles: readonly string[];
+}
+
 export const shopApplication = (
   databases: readonly ServiceDatabase[],
-  warnings: readonly string[],
+  { warnings, allowedRoles }: ShopChecks,
   checkBroker?: (orders: ServiceDatabase) => Promise<readonly SystemProblem[]>,
 ): Application => ({
   recipientsOf,
@@ -57,14 +63,25 @@ export const shopApplication = (
 
   problemsOf: async (database) => {
     const { service } = database;
-    if (service === 'payment') return paymentProblems(database);
-    if (service !== 'order') return [];
+    const isFirstInDatabase = databases.find((other) => other.sharesPoolWith(database)) === database;
+    const exposed = isFirstInDatabase ? await exposedTables(database, allowedRoles) : [];
+    if (service === 'payment') return [...exposed, ...(await paymentProblems(database))];
+    if (service !== 'order') return exposed;
     const unset = warnings.map((message): SystemProblem => ({ service, code: 'setting_unset', severity: 'warning', message }));
     // All services share the broker, so it is checked once, for the service that needs it first.
     const ofBroker = (await checkBroker?.(database)) ?? [];
-    return [...ofBroker, ...(await orderProblems(database)), ...unset];
+    return [...ofBroker, ...exposed, ...(await orderProblems(database)), ...unset];
   },
 });
+
+const exposedTables = async (database: ServiceDatabase, allowedRoles: readonly string[]): Promise<readonly SystemProblem[]> => {
+  const exposure = await readExposure(database, allowedRoles);
+  if (!exposure) return [];
+  const message =
+    `Its database grants the shop's tables to ${exposure.roles.join(', ')}. If that is meant, list each role in DATABASE_ALLOWED_ROLES. ` +
+    `Otherwise run this there, and do the same for the tables of your own services: ${exposure.revokes}`;
+  return [{ service: database.service, code: 'tables_exposed', severity: 'error', message }];
+};
 
 /** Earlier releases did not publish `payment.refund-failed`. Theirs have no amount. */
 const isPublished = ({ type, data }: KnownEvent): boolean =>

@@ -6,11 +6,12 @@ import { databaseNameOf, readPrefix } from '../config/databases.js';
 import { createUnlessExists, OtherShop, type Queries } from './database-origin.js';
 
 /** The tables that the built-in migrations create, so that a clash is found before the first of them runs. A test keeps the list complete. */
-const builtInTables: Readonly<Record<string, readonly string[]>> = {
+export const builtInTables: Readonly<Record<string, readonly string[]>> = {
   order: ['orders', 'order_changes', 'order_keys', 'order_keys_turn'],
   payment: [
     'payments',
     'earlier_payments_owner',
+    'gateway_mode',
     'gateway_refusals',
     'gateway_sweeps',
     'order_references',

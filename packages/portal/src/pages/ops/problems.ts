@@ -156,6 +156,7 @@ const fromApi = ({ service, code, severity, message, orderId }: SystemProblem, {
     payment_undecided: { title: 'A payment has neither arrived nor failed' },
     payment_unbalanced: { title: 'A payment does not balance' },
     approval_overdue: { title: 'An order waits for an approval' },
+    tables_exposed: { title: 'Other database roles can use the shop’s tables' },
     setting_unset: { title: 'A setting of the shop is not set' },
   };
   return {
