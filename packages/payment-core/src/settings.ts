@@ -3,6 +3,7 @@ import { currencyDecimals } from '@ordermill/kernel';
 import { millisecondsSetting, shopSettings } from '@ordermill/service-kit';
 import { z } from 'zod';
 import { defaultTimeoutMs } from './adapters/gateways/checks/checked-gateway.js';
+import { keyModes, modeOfKey } from './adapters/gateways/key-mode.js';
 import { stripeMethodsSetting } from './adapters/gateways/stripe/methods.js';
 import type { completeSettings, OptionalSettings } from './adapters/legacy/direct-wiring.js';
 import { policies } from './domain/collecting/policy.js';
@@ -83,6 +84,7 @@ export const paymentSettings = z
     STRIPE_WEBHOOK_SECRET: z.string().optional(),
     STRIPE_PAYMENT_METHODS: stripeMethodsSetting.prefault('card'),
     STRIPE_API_URL: stripeUrl,
+    ALLOW_STRIPE_MODE: z.enum(keyModes, 'must be test or live').optional(),
     CARD_ENTRY: shopSettings.shape.CARD_ENTRY,
     // The API gateway validates this URL. Here an invalid one is ignored, because a host application may use the name for something else.
     PUBLIC_URL: z
@@ -103,16 +105,20 @@ export const paymentSettings = z
     message: 'must begin with https:// while NODE_ENV is production',
   })
   // Development policies approve unpaid orders, and the simulated gateway accepts test cards.
-  .refine(({ NODE_ENV, PAYMENT_POLICY: policy }) => NODE_ENV !== 'production' || !isForDevelopment(policy), {
-    path: ['PAYMENT_POLICY'],
-    message: `must be ${productionPolicies.join(' or ')} while NODE_ENV is production`,
+  .superRefine(({ NODE_ENV, STRIPE_SECRET_KEY, PAYMENT_POLICY, PAYMENT_GATEWAY }, context) => {
+    const isProduction = NODE_ENV === 'production';
+    if (!isProduction && modeOfKey(STRIPE_SECRET_KEY) !== 'live') return;
+    const reason = isProduction ? 'while NODE_ENV is production' : 'while STRIPE_SECRET_KEY is a live key';
+    const refuse = (name: string, message: string): void => context.addIssue({ code: 'custom', path: [name], message });
+    if (isForDevelopment(PAYMENT_POLICY)) refuse('PAYMENT_POLICY', `must be ${productionPolicies.join(' or ')} ${reason}`);
+    if (PAYMENT_GATEWAY === 'simulated')
+      refuse(
+        'PAYMENT_GATEWAY',
+        `must be stripe ${reason}, with STRIPE_SECRET_KEY and STRIPE_WEBHOOK_SECRET, or custom if you bind your own PaymentGateway`,
+      );
   })
-  .refine(({ NODE_ENV, PAYMENT_GATEWAY }) => NODE_ENV !== 'production' || PAYMENT_GATEWAY !== 'simulated', {
-    path: ['PAYMENT_GATEWAY'],
-    message:
-      'must be stripe while NODE_ENV is production, with STRIPE_SECRET_KEY and STRIPE_WEBHOOK_SECRET, or custom if you bind your own PaymentGateway',
-  })
-  .transform(({ NODE_ENV, PAYMENT_POLICY = NODE_ENV === 'production' ? 'card' : 'description', ...env }) => {
+  .transform(({ NODE_ENV, ...env }) => {
+    const policy = env.PAYMENT_POLICY ?? (env.PAYMENT_GATEWAY === 'simulated' ? 'description' : 'card');
     const credit = { amount: env.CREDIT_LIMIT, currency: env.CREDIT_CURRENCY };
     const optional: OptionalSettings = {
       providers: { offered: env.PAYMENT_PROVIDERS, timeoutMs: env.PAYMENT_GATEWAY_TIMEOUT_MS },
@@ -124,13 +130,14 @@ export const paymentSettings = z
     const wait: { readonly processingMs?: number } = { processingMs: env.PAYMENT_PROCESSING_MS };
     return {
       payment: {
-        policy: { ...policies, card: 'card' as const, 'credit-limit': credit }[PAYMENT_POLICY],
+        policy: { ...policies, card: 'card' as const, 'credit-limit': credit }[policy],
         seed: env.PAYMENT_RANDOM_SEED,
         expiry: env.PAYMENT_EXPIRY_MS,
         ...wait,
         ...(env.PAYMENT_WAIVER_LIMITS && { waiverLimits: env.PAYMENT_WAIVER_LIMITS }),
       },
       ...optional,
+      ...(env.ALLOW_STRIPE_MODE && { allowedKeyMode: env.ALLOW_STRIPE_MODE }),
       simulation: { delayMs: env.GATEWAY_DELAY_MS, failureRate: env.GATEWAY_FAILURE_RATE },
       stripe:
         env.PAYMENT_GATEWAY === 'stripe' && env.STRIPE_SECRET_KEY !== undefined

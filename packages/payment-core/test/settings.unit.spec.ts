@@ -22,6 +22,20 @@ describe('Settings of the payment service', () => {
     expect(invalidIn({ NODE_ENV: 'production', PAYMENT_GATEWAY: 'simulated' })).to.deep.equal(['PAYMENT_GATEWAY']);
   });
 
+  it('wait for a card with a real gateway, also outside production', () => {
+    for (const PAYMENT_GATEWAY of ['stripe', 'custom'])
+      expect(paymentSettings.parse({ PAYMENT_GATEWAY, STRIPE_SECRET_KEY: 'sk_test_1' }).payment).to.include({ policy: 'card' });
+  });
+
+  it('refuse development policies and the simulated gateway with a live key', () => {
+    const always = { PAYMENT_GATEWAY: 'stripe', PAYMENT_POLICY: 'always' };
+    for (const STRIPE_SECRET_KEY of ['sk_live_1', 'rk_live_test_1', 'sk_org_live_1']) {
+      expect(invalidIn({ ...always, STRIPE_SECRET_KEY })).to.deep.equal(['PAYMENT_POLICY']);
+      expect(invalidIn({ STRIPE_SECRET_KEY })).to.deep.equal(['PAYMENT_GATEWAY']);
+    }
+    expect(invalidIn({ ...always, STRIPE_SECRET_KEY: 'sk_test_live_1' })).to.deep.equal([]);
+  });
+
   it('have a credit limit with a currency', () => {
     const { policy } = paymentSettings.parse({ PAYMENT_POLICY: 'credit-limit' }).payment;
     expect(policy).to.deep.equal({ amount: '1000.00', currency: 'EUR' });

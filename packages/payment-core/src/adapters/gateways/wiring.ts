@@ -9,6 +9,7 @@ import type { ServiceSettings } from '../../settings.js';
 import { adaptersOfInterceptedGateway } from '../legacy/direct-wiring.js';
 import { findCardEntryProblem, findMissingMethod, MissingGateway } from './checks/startup-checks.js';
 import { rememberOwnerOfEarlierPayments } from './earlier-payments.js';
+import { type KeyMode, modeOfKey, rememberKeyMode, rememberSimulation } from './key-mode.js';
 import { ProviderSettings } from './provider-list.js';
 import { SimulatedGateway, SimulatedGatewaySettings } from './simulated/gateway.js';
 import { simulatedPageRoutes } from './simulated/page-routes.js';
@@ -31,7 +32,7 @@ abstract class GatewayChoice {
 
 /** Binds the gateway that the settings choose. Like a team's own provider, each has a class, and may have routes and background work. */
 export const wireGateway = ({ use, provide, value }: Wiring, settings: ServiceSettings): void => {
-  const { gateway, providers, simulation, stripe, stripeMethods } = settings;
+  const { gateway, providers, simulation, stripe, stripeMethods, allowedKeyMode } = settings;
   const takesMoreThanCards = stripe && stripeMethods?.some((method) => method !== 'card');
   value(ProviderSettings, { ...providers, main: gateway, ...(takesMoreThanCards && { mainLabel: 'Stripe' }) });
   if (stripe) {
@@ -40,7 +41,11 @@ export const wireGateway = ({ use, provide, value }: Wiring, settings: ServiceSe
     value(StripePageSettings, { methods: stripeMethods });
     use(StripeRefusalWatch, Stripe, Database, Clock, Warnings);
     provide(PaymentGateway, StripeGateway, Stripe, Clock, StripePageSettings, StripeRefusalWatch);
-    value(GatewayChoice, { setting: 'stripe', type: StripeGateway, adapters: (get) => stripeAdapters(get, stripe.secretKey) });
+    value(GatewayChoice, {
+      setting: 'stripe',
+      type: StripeGateway,
+      adapters: (get) => stripeAdapters(get, stripe.secretKey, allowedKeyMode),
+    });
   } else if (gateway === 'custom') {
     provide(PaymentGateway, MissingGateway);
     value(GatewayChoice, { setting: gateway, type: MissingGateway, adapters: customAdapters });
@@ -63,10 +68,15 @@ export const gatewayAdapters = (get: Resolve): GatewayAdapters => {
     name: get(ProviderDirectory).ownerOf({}),
     isDeclared: get(PaymentProviders).list.some(({ ownsEarlierPayments }) => ownsEarlierPayments),
   };
-  return { ...choice.adapters(get), prepare: () => rememberOwnerOfEarlierPayments(get(Database), owner) };
+  const adapters = choice.adapters(get);
+  const prepare = async (): Promise<void> => {
+    await rememberOwnerOfEarlierPayments(get(Database), owner);
+    await adapters.prepare?.();
+  };
+  return { ...adapters, prepare };
 };
 
-const stripeAdapters = (get: Resolve, secretKey: string): GatewayAdapters => {
+const stripeAdapters = (get: Resolve, secretKey: string, allowedKeyMode: KeyMode | undefined): GatewayAdapters => {
   if (secretKey.startsWith('pk_'))
     get(Warnings).warn('STRIPE_SECRET_KEY is a publishable key, so every payment will fail. Set a secret key, sk_… or rk_….');
   const sweep = new StripeSweep(get(Stripe), get(Database), secretKey, eventHandler(get));
@@ -78,10 +88,17 @@ const stripeAdapters = (get: Resolve, secretKey: string): GatewayAdapters => {
     },
     drain: () => sweep.drain().then(() => watch.drain()),
   };
-  return { openRouter: stripeWebhook(get), background };
+  const mode = modeOfKey(secretKey);
+  const prepare = async (): Promise<void> => {
+    if (mode) await rememberKeyMode(get(Database), mode, allowedKeyMode);
+  };
+  return { openRouter: stripeWebhook(get), background, prepare };
 };
 
-const simulatedAdapters = (get: Resolve): GatewayAdapters => ({ openRouter: simulatedPageRoutes(get) });
+const simulatedAdapters = (get: Resolve): GatewayAdapters => ({
+  openRouter: simulatedPageRoutes(get),
+  prepare: () => rememberSimulation(get(Database)),
+});
 
 const customAdapters = (get: Resolve): GatewayAdapters => ({ background: forgetRefusals(get(Database)) });
 

@@ -1,0 +1,45 @@
+import { expect } from 'chai';
+import { paymentModule } from '../../../src/payment.module.js';
+import { createPaymentService, newDatabaseName, startPaymentService } from '../../support/payment-service.js';
+
+describe("The mode of Stripe's key", () => {
+  let databaseName: string;
+  beforeEach(() => void (databaseName = newDatabaseName()));
+
+  /** It does not start the background work, so nothing calls Stripe. */
+  const startWith = (mode: string, more = {}): Promise<string> =>
+    createPaymentService(
+      { PAYMENT_GATEWAY: 'stripe', STRIPE_SECRET_KEY: `sk_${mode}_1`, ...more },
+      paymentModule,
+      databaseName,
+    ).then(({ service }) => service.close().then(() => 'started'), String);
+  const addSimulatedPayment = async (statement = 'select'): Promise<void> => {
+    const service = await startPaymentService({}, paymentModule, databaseName);
+    await service.settled(await service.place());
+    await service.database.query({ text: statement });
+    await service.close();
+  };
+
+  it('can change until payments exist, and then only with the override for the new mode', async () => {
+    for (const mode of ['test', 'live']) expect(await startWith(mode)).to.equal('started');
+    await addSimulatedPayment();
+    expect(await startWith('live')).to.equal('started');
+    for (const more of [{}, { ALLOW_STRIPE_MODE: 'live' }])
+      expect(await startWith('test', more)).to.match(/has live payments.*copy.*ALLOW_STRIPE_MODE=test/);
+    expect(await startWith('test', { ALLOW_STRIPE_MODE: 'test' })).to.equal('started');
+    expect(await startWith('test')).to.equal('started');
+    expect(await startWith('live')).to.match(/has test payments.*ALLOW_STRIPE_MODE=live/);
+  });
+
+  it('is test for a shop that began with the simulated gateway', async () => {
+    await addSimulatedPayment();
+    expect(await startWith('live')).to.contain('has test payments');
+    expect(await startWith('test')).to.equal('started');
+  });
+
+  it('is taken as it is from a shop that has payments but no record', async () => {
+    await addSimulatedPayment('delete from gateway_mode');
+    await addSimulatedPayment();
+    expect(await startWith('live')).to.equal('started');
+  });
+});
