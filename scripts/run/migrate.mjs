@@ -3,10 +3,10 @@ import { importProduct, productFile } from '../build/product.mjs';
 import { fail } from '../shared/checkout.mjs';
 import { onInterrupt, run } from '../shared/processes.mjs';
 
-const usage = `Changes the databases of all services, or only of the programs that you name, such as order-service.
+const usage = `Changes the databases of the programs that you name, such as order-service.
 
-Usage: npm run db:migrate [-- NAME ...]   to the newest version
-       npm run db:revert [-- NAME ...]    undoes the newest migration of each service, and deletes the data that only this version has`;
+Usage: npm run db:migrate [-- NAME ...]   to the newest version; without a name, all of them
+       npm run db:revert -- NAME ...      undoes the newest migration of each, and deletes the data that only this version has`;
 
 const [flag, ...named] = process.argv.slice(2);
 if (named.some((name) => name.startsWith('-')) || (flag !== '--migrate' && flag !== '--revert')) {
@@ -14,6 +14,8 @@ if (named.some((name) => name.startsWith('-')) || (flag !== '--migrate' && flag 
   console[isHelp ? 'log' : 'error'](usage);
   process.exit(isHelp ? 0 : 1);
 }
+if (flag === '--revert' && named.length === 0)
+  fail('db:revert deletes data, so it needs the name of a service, as in: npm run db:revert -- order-service');
 
 onInterrupt(130);
 await bootstrapProduct();
