@@ -1,4 +1,4 @@
-// Names of the first release. tools/releases/c1d40ef/upgrading.md says what replaces those that were removed.
+// Names of earlier releases. tools/releases/c1d40ef/upgrading.md says what replaces those that were removed.
 
 export {
   /** @deprecated Use `CausalEvent`. */
@@ -8,3 +8,7 @@ export {
   /** @deprecated Use `IdGenerator`. */
   IdGenerator as Ids,
 } from './ports.js';
+export {
+  /** @deprecated Use `parseCall`, which refuses such an input. */
+  UndefinedUserWarning,
+} from './warnings.js';

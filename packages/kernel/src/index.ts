@@ -1,6 +1,6 @@
 export { causalOrder, type CausalEvent } from './causal-order.js';
 export { DomainError, type ErrorKind, type FieldError, invalidField, isError } from './domain-error.js';
-export { parseInput, requireCustomer } from './input.js';
+export { parseCall, parseInput, requireCustomer } from './input.js';
 export {
   addMoney,
   compareMoney,
@@ -14,5 +14,5 @@ export {
   subtractMoney,
 } from './money.js';
 export { Clock, IdGenerator, SystemClock } from './ports.js';
-export { UndefinedUserWarning, Warnings } from './warnings.js';
+export { Warnings } from './warnings.js';
 export * from './deprecated.js';

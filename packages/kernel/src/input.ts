@@ -1,7 +1,7 @@
 import { DomainError, type FieldError } from './domain-error.js';
 
 /**
- * Parses the input of a request or a use case with a schema of Zod, such as those of `@ordermill/contracts`. Throws `invalid_request` with
+ * Parses the input of a request with a schema of Zod, such as those of `@ordermill/contracts`. Throws `invalid_request` with
  * every invalid field, at most 20. After an unknown field, the message lists the known fields.
  */
 export const parseInput = <Output>(schema: Schema<Output>, value: unknown): Output => {
@@ -12,12 +12,25 @@ export const parseInput = <Output>(schema: Schema<Output>, value: unknown): Outp
   return parsed.data;
 };
 
+/**
+ * Parses the input of an exported use case. Throws `unauthenticated` if the input has a field for its user that names nobody, as
+ * `userId: ctx.state.user?.id` does for a visitor. Only an input without that field can act for the shop.
+ */
+export const parseCall = <Output>(schema: Schema<Output>, input: unknown): Output => {
+  const fields = Object(input) as Readonly<Record<string, unknown>>;
+  const emptyField = ['userId', 'requestedBy'].find((field) => field in fields && !fields[field]);
+  if (emptyField) throw unauthenticated(`Sign in first. The call has ${emptyField}, but it names no user.`);
+  return parseInput(schema, input);
+};
+
 /** The id of the signed-in customer. Throws `unauthenticated` for a visitor, however the caller's own sign-in represents one. */
 export const requireCustomer = (userId: unknown): string => {
   if (typeof userId === 'string' && userId !== '') return userId;
   const message = userId ? `The id of the signed-in user must be a string, but its type is ${typeof userId}.` : 'Sign in first.';
-  throw new DomainError('unauthenticated', 'unauthenticated', message);
+  throw unauthenticated(message);
 };
+
+const unauthenticated = (message: string): DomainError => new DomainError('unauthenticated', 'unauthenticated', message);
 
 // The parts of Zod that this file uses. They are written out because the kernel has no dependencies.
 

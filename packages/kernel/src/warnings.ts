@@ -3,10 +3,7 @@ export abstract class Warnings {
   abstract warn(message: string): void;
 }
 
-/**
- * Some use cases have full access if their input names no user. A field that is present but undefined counts the same, because programs rely
- * on that. But it is also what `ctx.state.user?.id` gives for a visitor who is not signed in, so the first such call is logged.
- */
+/** Logs the first input in which `field` is present but undefined. Ordermill's own use cases refuse such an input. */
 export class UndefinedUserWarning {
   private hasWarned = false;
 

@@ -69,8 +69,8 @@ export const plainOrderModule = defineService<OrderSettings>({
     use(PlaceOrder, OrderRepository, IdGenerator, Clock, Approvers, GuardedOrderPolicy);
     use(FulfilOrder, ShipOrder);
     use(ManageOrder, OrderRepository, Notes, Clock, PaymentSummaries, GuardedOrderPolicy);
-    use(CancelOrder, OrderRepository, Clock, ShopRules, PaymentSummaries, Warnings);
-    use(ReadOrders, OrderQueries, Timeline, Notes, PaymentSummaries, Warnings);
+    use(CancelOrder, OrderRepository, Clock, ShopRules, PaymentSummaries);
+    use(ReadOrders, OrderQueries, Timeline, Notes, PaymentSummaries);
     use(FollowPayment, OrderSteps, CancelOrder);
     use(FollowDispute, OrderSteps, CancelOrder);
     use(FollowVoucher, OrderSteps, CancelOrder);
@@ -101,7 +101,7 @@ export const plainOrderModule = defineService<OrderSettings>({
       provide(Notes, PostgresNotes, PostgresUnitOfWork);
       provide(Timeline, PostgresTimeline, PostgresUnitOfWork);
       use(WrittenOrderKeys);
-      use(ReadOrders, OrderQueries, Timeline, Notes, PaymentSummaries, Warnings);
+      use(ReadOrders, OrderQueries, Timeline, Notes, PaymentSummaries);
     },
   },
 });

@@ -1,6 +1,6 @@
 import { catalog } from '@ordermill/contracts';
 import { Database, defineInternalEvents, PostgresUnitOfWork, projectionOf } from '@ordermill/eventing/event-sourcing';
-import { Clock, IdGenerator, Warnings } from '@ordermill/kernel';
+import { Clock, IdGenerator } from '@ordermill/kernel';
 import { defineService } from '@ordermill/service-kit';
 import { RandomVoucherCodes } from './adapters/codes/random-voucher-codes.js';
 import { voucherRoutes } from './adapters/http/routes.js';
@@ -79,7 +79,7 @@ export const voucherModule = defineService({
     use(ApplyRulePerOrder, PolicyCaller, AdvanceVoucher, VoucherRepository, TermsRepository, Clock, VoucherRule);
     use(RedeemVoucher, VoucherRepository, RedemptionRepository, VoucherQueries, Clock);
     use(ReleaseVoucher, VoucherRepository, RedemptionRepository, VoucherQueries, Clock);
-    use(ReadVouchers, VoucherQueries, Warnings);
+    use(ReadVouchers, VoucherQueries);
     use(GrantVoucher, VoucherRepository, KnownOrders, VoucherCodes, Clock);
     use(ManageVouchers, VoucherRepository, ReadVouchers, VoucherCodes, IdGenerator, Clock, VoucherRule);
   },
@@ -101,7 +101,7 @@ export const voucherModule = defineService({
     useCase: ReadVouchers,
     wire: ({ use, provide }) => {
       provide(VoucherQueries, PostgresVoucherQueries, Database);
-      use(ReadVouchers, VoucherQueries, Warnings);
+      use(ReadVouchers, VoucherQueries);
     },
   },
 });

@@ -1,5 +1,5 @@
 import { orderCalls } from '@ordermill/contracts';
-import { type Clock, parseInput, requireCustomer, UndefinedUserWarning, type Warnings } from '@ordermill/kernel';
+import { type Clock, parseCall, requireCustomer } from '@ordermill/kernel';
 import { cancelByShop, type Cause, expectCustomerMayCancel } from '../domain/cancellation.js';
 import { decide } from '../domain/decide.js';
 import { expectVersion, type Order, orderNotFound } from '../domain/order.js';
@@ -20,7 +20,7 @@ export interface CancelOrderInput {
   readonly detail?: string;
   /**
    * The user who cancels the order: its owner or an admin. Leave the field out when the shop itself cancels it. An explicit
-   * `undefined` counts as left out, so use `forCustomer` to cancel for a customer.
+   * `undefined` rejects with `unauthenticated`.
    */
   readonly requestedBy?: string;
   readonly isAdmin?: boolean;
@@ -45,17 +45,12 @@ export interface CancelCustomerOrder {
  * await shop.get(orderModule, CancelOrder).forCustomer(user?.id).execute({ orderId });
  */
 export class CancelOrder {
-  private readonly undefinedUser: UndefinedUserWarning;
-
   constructor(
     private readonly orders: OrderRepository,
     private readonly clock: Clock,
     private readonly rules: ShopRules,
     private readonly payments: PaymentSummaries,
-    warnings: Warnings,
-  ) {
-    this.undefinedUser = new UndefinedUserWarning('CancelOrder', 'requestedBy', warnings);
-  }
+  ) {}
 
   /** Cancels only what this customer may cancel, whatever user or rights an input has. Throws `unauthenticated` if there is no user. */
   forCustomer(customerId: string | null | undefined): CancelCustomerOrder {
@@ -73,8 +68,7 @@ export class CancelOrder {
    * your invoice.
    */
   async execute(input: CancelOrderInput): Promise<Order> {
-    const { orderId, reason, detail, requestedBy, isAdmin, isStorefront, ifVersions } = parseInput(orderCalls.cancel, input);
-    this.undefinedUser.check(input);
+    const { orderId, reason, detail, requestedBy, isAdmin, isStorefront, ifVersions } = parseCall(orderCalls.cancel, input);
     if (requestedBy === undefined)
       return this.cancelForShop(orderId, { reason: reason ?? 'cancelled_by_admin', detail }, ifVersions);
     const at = this.clock.now().toISOString();

@@ -1,5 +1,5 @@
 import { orderCalls, orderOperations, parcelOperations, type Shipment } from '@ordermill/contracts';
-import { parseInput } from '@ordermill/kernel';
+import { parseCall, parseInput } from '@ordermill/kernel';
 import type { Lines, Order } from '../domain/order.js';
 import type { ShipOrder } from './ship-order.js';
 import { type NumberedRequest, type OptionalText, type OrderRequest, parseNumberedRequest, parseRequest } from './requests.js';
@@ -53,7 +53,7 @@ export class FulfilOrder {
   }
 
   async deliverParcel(input: NumberedRequest): Promise<Order> {
-    const { orderId, requestedBy, ifVersions } = parseInput(orderCalls.change, input);
+    const { orderId, requestedBy, ifVersions } = parseCall(orderCalls.change, input);
     const { number } = parseInput(orderCalls.numbered, input);
     return this.steps.deliverParcel(orderId, requestedBy, number, ifVersions);
   }

@@ -1,5 +1,5 @@
 import { isPseudonym, orderCalls, type OrderDetails, type PaymentMode } from '@ordermill/contracts';
-import { type Clock, formatMoney, type IdGenerator, invalidField, parseInput } from '@ordermill/kernel';
+import { type Clock, formatMoney, type IdGenerator, invalidField, parseCall } from '@ordermill/kernel';
 import { decide } from '../domain/decide.js';
 import type { Order } from '../domain/order.js';
 import { givenDetails, type Placement } from '../domain/placement.js';
@@ -66,7 +66,7 @@ export class PlaceOrder {
   ) {}
 
   async execute(input: PlaceOrderInput): Promise<Order> {
-    const request = parseInput(orderCalls.place, input);
+    const request = parseCall(orderCalls.place, input);
     const placement = pricePlacement(request);
 
     const id = request.orderId ?? this.ids.next();

@@ -7,7 +7,7 @@ import {
   type Page,
   withNotes,
 } from '@ordermill/contracts';
-import { causalOrder, parseInput, requireCustomer, UndefinedUserWarning, type Warnings } from '@ordermill/kernel';
+import { causalOrder, parseCall, requireCustomer, type Warnings } from '@ordermill/kernel';
 import { type Order, orderNotFound } from '../domain/order.js';
 import type { Notes, PaymentSummaries, Timeline } from './ports/history.js';
 import type { OrderQueries } from './ports/repositories.js';
@@ -15,11 +15,11 @@ import { toResponse } from './response.js';
 
 export interface ReadOrderInput {
   readonly orderId: string;
-  /** Finds only this customer's order. Prefer `forCustomer`, because a missing or undefined `userId` finds any order. */
+  /** Finds only this customer's order. Leave the field out to find any order. An explicit `undefined` rejects with `unauthenticated`. */
   readonly userId?: string | undefined;
 }
 
-/** The query of `GET /api/orders`. Without `userId`, it lists the orders of all customers. */
+/** The query of `GET /api/orders`. Without the field `userId`, it lists the orders of all customers. */
 export type ListOrdersInput = Readonly<Partial<Omit<OrderListQuery, 'all'>>>;
 
 /** The methods of `ReadOrders` for one customer. Another customer's order rejects with `order_not_found`. */
@@ -38,17 +38,13 @@ export interface ReadCustomerOrders {
  * const order = await shop.get(orderModule, ReadOrders).forCustomer(user?.id).find({ orderId });
  */
 export class ReadOrders {
-  private readonly undefinedUser: UndefinedUserWarning;
-
   constructor(
     private readonly orders: OrderQueries,
     private readonly timeline: Timeline,
     private readonly notes: Notes,
     private readonly payments: PaymentSummaries,
-    warnings?: Warnings,
-  ) {
-    this.undefinedUser = new UndefinedUserWarning('ReadOrders', 'userId', warnings);
-  }
+    _warnings?: Warnings,
+  ) {}
 
   /** Reads only this customer's orders, whatever `userId` an input has. Throws `unauthenticated` if there is no user. */
   forCustomer(customerId: string | null | undefined): ReadCustomerOrders {
@@ -63,8 +59,7 @@ export class ReadOrders {
 
   /** Rejects with `order_not_found`. */
   async find(input: ReadOrderInput): Promise<Order> {
-    const { orderId, userId } = parseInput(orderCalls.read, input);
-    this.undefinedUser.check(input);
+    const { orderId, userId } = parseCall(orderCalls.read, input);
     const order = await this.orders.find(orderId);
     if (!order || (userId !== undefined && order.userId !== userId)) throw orderNotFound();
     return order;
@@ -77,8 +72,7 @@ export class ReadOrders {
 
   /** One page, by default of the 20 newest orders. */
   async list(input: ListOrdersInput = {}): Promise<Page<Order>> {
-    const query = parseInput(orderListQuery, asQueryTexts(input));
-    this.undefinedUser.check(input);
+    const query = parseCall(orderListQuery, asQueryTexts(input));
     return this.orders.list(query.userId, query);
   }
 

@@ -1,5 +1,5 @@
 import { orderCalls } from '@ordermill/contracts';
-import { parseInput } from '@ordermill/kernel';
+import { parseCall, parseInput } from '@ordermill/kernel';
 
 /** What every command about an existing order names. The caller has checked that `requestedBy` may give the command. */
 export interface OrderRequest {
@@ -36,7 +36,7 @@ interface Route<Body> {
 
 /** Validates a command as its route does. All fields beyond those of `OrderRequest` are the body. Throws `invalid_request`. */
 export const parseRequest = <Body>(route: Route<Body>, input: OrderRequest): { request: OrderRequest; body: Body } => {
-  const request = parseInput(orderCalls.change, input);
+  const request = parseCall(orderCalls.change, input);
   const { orderId: _orderId, requestedBy: _requestedBy, ifVersions: _ifVersions, ...body } = input;
   if (!route.body) throw new TypeError('The route has no body.');
   return { request, body: parseInput(route.body, body) };

@@ -39,7 +39,7 @@ describe('PlaceOrder', () => {
 
   it('rejects what the route refuses, and names the field', async () => {
     const place = new PlaceOrder(orders, { next: () => 'o2' }, clock);
-    const faults = { userId: '', amount: '-1', currency: 'EURO', description: 'a\0', orderId: 'o3', vouchercode: 'X' };
+    const faults = { userId: 7, amount: '-1', currency: 'EURO', description: 'a\0', orderId: 'o3', vouchercode: 'X' };
     for (const [field, value] of Object.entries(faults)) {
       const error = await failure(place.execute({ userId: 'ada', amount: '20.00', [field]: value }));
       expect(error, field).to.be.instanceOf(DomainError).and.to.have.nested.property('errors[0].path', field);

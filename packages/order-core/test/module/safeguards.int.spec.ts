@@ -13,6 +13,8 @@ import {
   CancelOrder,
   type CancelOrderInput,
   decide,
+  FulfilOrder,
+  ManageOrder,
   orderModule,
   OrderPolicy,
   type OrderQueries,
@@ -215,20 +217,26 @@ describe('The order service with classes of a team', () => {
     });
   });
 
-  it('gives an undefined user full access, with one warning for each use case', async () => {
+  it('refuses a call whose user is present but names nobody, and acts for the shop only without that field', async () => {
     const get = start();
     const { id: orderId } = await get(PlaceOrder).execute(money);
-    await get(ReadOrders).find({ orderId });
-    await get(ReadOrders).list({ userId: 'ada' });
-    expect(warnings).to.deep.equal([]);
-
-    expect((await get(ReadOrders).list({ userId: undefined })).data).not.to.be.empty;
-    expect(await get(ReadOrders).find({ orderId, userId: undefined })).to.include({ id: orderId });
-    const visitor: object = { requestedBy: undefined };
-    expect(await get(CancelOrder).execute({ orderId, ...visitor })).to.include({ status: 'cancelled' });
-    expect(warnings.map((warning) => warning.split(',')[0])).to.deep.equal([
-      'ReadOrders was called with userId: undefined',
-      'CancelOrder was called with requestedBy: undefined',
-    ]);
+    for (const nobody of [undefined, null, ''] as never[]) {
+      const request = { orderId, requestedBy: nobody };
+      const calls = {
+        place: () => get(PlaceOrder).execute({ ...money, userId: nobody }),
+        find: () => get(ReadOrders).find({ orderId, userId: nobody }),
+        list: () => get(ReadOrders).list({ userId: nobody }),
+        history: () => get(ReadOrders).history({ orderId, userId: nobody }),
+        cancel: () => get(CancelOrder).execute(request),
+        hold: () => get(ManageOrder).hold(request),
+        cancelReturn: () => get(ManageOrder).cancelReturn({ ...request, number: 1 }),
+        send: () => get(FulfilOrder).send(request),
+        deliverParcel: () => get(FulfilOrder).deliverParcel({ ...request, number: 1 }),
+      };
+      for (const [name, call] of Object.entries(calls))
+        expect(await failure(call()), name).to.include({ kind: 'unauthenticated' });
+    }
+    expect(await get(ReadOrders).find({ orderId })).to.include({ status: 'created' });
+    expect(await get(CancelOrder).execute({ orderId })).to.include({ status: 'cancelled' });
   });
 });

@@ -1,11 +1,11 @@
 import { orderIdParam, type Page, paymentListQuery, type PaymentStatus, text } from '@ordermill/contracts';
-import { parseInput, requireCustomer } from '@ordermill/kernel';
+import { parseCall, requireCustomer } from '@ordermill/kernel';
 import { type Payment, paymentNotFound } from '../domain/payment.js';
 import type { PaymentQueries } from './ports/repositories.js';
 
 export interface RequestedPayment {
   readonly orderId: string;
-  /** Finds the payment only if it belongs to this customer. */
+  /** Finds only this customer's payment. Leave the field out to find any payment. An explicit `undefined` rejects with `unauthenticated`. */
   readonly userId?: string;
   /** Whether `userId` may read the payments of all customers. */
   readonly readsAll?: boolean;
@@ -26,7 +26,7 @@ export interface PaymentFilter {
 }
 
 const listInput = paymentListQuery.omit({ all: true }).extend({ userId: text(255).min(1) });
-const findInput = listInput.pick({}).extend({ orderId: orderIdParam });
+const findInput = listInput.pick({ userId: true }).partial().extend({ orderId: orderIdParam });
 
 /** The methods of `ReadPayments` for one customer. Another customer's payment rejects with `payment_not_found`. */
 export interface ReadCustomerPayments {
@@ -54,18 +54,17 @@ export class ReadPayments {
 
   /** Rejects with `payment_not_found`, also in the moment between an order and its payment. */
   async find(request: RequestedPayment): Promise<Payment> {
-    const { userId, readsAll, ...rest } = request;
-    const { orderId } = parseInput(findInput, rest);
+    const { readsAll, ...rest } = request;
+    const { orderId, userId } = parseCall(findInput, rest);
     const payment = await this.payments.find(orderId);
-    // A userId that is undefined by mistake must not open every customer's payment.
-    const isRestricted = 'userId' in request && readsAll !== true;
+    const isRestricted = userId !== undefined && readsAll !== true;
     if (!payment || (isRestricted && payment.userId !== userId)) throw paymentNotFound();
     return payment;
   }
 
   /** The payments of one customer, newest first. */
   async list(userId: string, { limit, ...filter }: PaymentFilter = {}): Promise<Page<Payment>> {
-    const query = parseInput(listInput, { ...filter, userId, limit: limit?.toString() });
+    const query = parseCall(listInput, { ...filter, userId, limit: limit?.toString() });
     return this.payments.list(userId, query);
   }
 }

@@ -50,12 +50,13 @@ describe('The exported use cases of payments', () => {
         [{ amount: '' }, 'amount'],
         [{ amount: -5 }, 'amount'],
         [{ amount: '5.001' }, 'amount'],
-        [{ requestedBy: undefined }, 'requestedBy'],
+        [{ requestedBy: 7 }, 'requestedBy'],
         [{ note: 'a\0' }, 'note'],
         [{ idempotencyKey: '' }, 'idempotencyKey'],
         [{ orderId: '7' }, 'orderId'],
       ] as const)
         expect(await refusalOf(refund(orderId, input))).to.equal(`invalid_request ${field}`);
+      expect(await refusalOf(refund(orderId, { requestedBy: undefined }))).to.equal('unauthenticated');
       expect(await refundsOf(orderId)).to.deep.equal([]);
     });
 
@@ -138,6 +139,8 @@ describe('The exported use cases of payments', () => {
       expect(await service.get(StartCheckout).execute(input)).to.deep.equal(page);
       const withScript = service.get(StartCheckout).execute({ ...input, returnUrl: 'javascript:0' });
       expect(await refusalOf(withScript)).to.equal('invalid_request returnUrl');
+      const byNobody = service.get(StartCheckout).execute({ ...input, requestedBy: '' });
+      expect(await refusalOf(byNobody)).to.equal('unauthenticated');
     });
   });
 
@@ -147,7 +150,8 @@ describe('The exported use cases of payments', () => {
       const find = (request: object) => service.get(ReadPayments).find({ orderId, ...request });
       expect(await find({})).to.include({ orderId, amount: '20.00' });
       expect(await find({ userId: 'demo' })).to.include({ orderId });
-      for (const userId of ['eve', undefined]) expect(await refusalOf(find({ userId }))).to.equal('payment_not_found');
+      expect(await refusalOf(find({ userId: 'eve' }))).to.equal('payment_not_found');
+      expect(await refusalOf(find({ userId: undefined, readsAll: true }))).to.equal('unauthenticated');
       expect(await refusalOf(find({ userID: 'eve' }))).to.equal('invalid_request userID');
       expect(await refusalOf(find({ orderId: '7' }))).to.equal('invalid_request orderId');
     });
@@ -171,7 +175,7 @@ describe('The exported use cases of payments', () => {
       expect((await readPayments.list('ada')).data).to.have.lengthOf(2);
       expect((await readPayments.list('ada', { limit: 1 })).nextCursor).to.be.a('string');
       expect(await refusalOf(readPayments.list('ada', { limit: 101 }))).to.equal('invalid_request limit');
-      expect(await refusalOf(readPayments.list(undefined as never))).to.equal('invalid_request userId');
+      expect(await refusalOf(readPayments.list(undefined as never))).to.equal('unauthenticated');
     });
   });
 });

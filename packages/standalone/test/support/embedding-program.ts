@@ -17,7 +17,7 @@ container.bind(OrderPolicy).toSelf(); // or .to(YourPolicy)
 const app = new Koa<{ user?: string }>();
 app.use(bodyParser());
 app.use((ctx, next) => {
-  ctx.state.user = ctx.get('X-Forwarded-User');
+  ctx.state.user = ctx.get('X-Forwarded-User'); // set by a sign-in proxy on the same machine
   return next();
 });
 
@@ -41,7 +41,7 @@ app.use(async (ctx, next): Promise<unknown> => {
   ctx.body = await myOrders.describe(await myOrders.find({ orderId: String(ctx.query.id) }));
 });
 
-const server = app.listen(Number(PORT));
+const server = app.listen(Number(PORT), '127.0.0.1');
 process.once('SIGTERM', () => {
   server.close(() => void ordermill.stop());
   // Streams of live updates do not end by themselves.

@@ -1,5 +1,5 @@
 import { voucherCalls } from '@ordermill/contracts';
-import { type Clock, parseInput } from '@ordermill/kernel';
+import { type Clock, parseCall } from '@ordermill/kernel';
 import { decideGrant, type GrantedVoucher, idBelongsToOrder, parseValue, toGrantedVoucher } from '../domain/grant.js';
 import { parseTimeToLive } from '../domain/rule.js';
 import type { KnownOrders, VoucherRepository } from './ports/repositories.js';
@@ -33,7 +33,7 @@ export class GrantVoucher {
   ) {}
 
   async execute(input: GrantVoucherInput): Promise<GrantedVoucher> {
-    const { id, userId, value, currency, timeToLive } = parseInput(voucherCalls.issue, input);
+    const { id, userId, value, currency, timeToLive } = parseCall(voucherCalls.issue, input);
     const grant = {
       userId,
       amount: parseValue(value, currency, 'value'),

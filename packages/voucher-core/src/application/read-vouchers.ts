@@ -1,12 +1,12 @@
 import { type Page, type VoucherListQuery, voucherCalls } from '@ordermill/contracts';
-import { DomainError, parseInput, requireCustomer, UndefinedUserWarning, type Warnings } from '@ordermill/kernel';
+import { DomainError, parseCall, requireCustomer, type Warnings } from '@ordermill/kernel';
 import type { Voucher } from '../domain/voucher.js';
 import type { VoucherQueries } from './ports/repositories.js';
 
 export interface ReadVoucherInput {
   /** In any letter case, with or without dashes. */
   readonly code: string;
-  /** Finds only this customer's voucher. Prefer `forCustomer`, because a missing or undefined `userId` finds any voucher. */
+  /** Finds only this customer's voucher. Leave the field out to find any voucher. An explicit `undefined` rejects with `unauthenticated`. */
   readonly userId?: string | undefined;
 }
 
@@ -27,14 +27,10 @@ export interface ReadCustomerVouchers {
  * const { data } = await shop.get(voucherModule, ReadVouchers).forCustomer(user?.id).list({ status: 'issued' });
  */
 export class ReadVouchers {
-  private readonly undefinedUser: UndefinedUserWarning;
-
   constructor(
     private readonly vouchers: VoucherQueries,
-    warnings?: Warnings,
-  ) {
-    this.undefinedUser = new UndefinedUserWarning('ReadVouchers', 'userId', warnings);
-  }
+    _warnings?: Warnings,
+  ) {}
 
   /** Reads only this customer's vouchers, whatever `userId` an input has. Throws `unauthenticated` if there is no user. */
   forCustomer(customerId: string | null | undefined): ReadCustomerVouchers {
@@ -47,8 +43,7 @@ export class ReadVouchers {
 
   /** Rejects with `voucher_not_found`. */
   async find(input: ReadVoucherInput): Promise<Voucher> {
-    const { code, userId } = parseInput(voucherCalls.find, input);
-    this.undefinedUser.check(input);
+    const { code, userId } = parseCall(voucherCalls.find, input);
     const voucher = await this.vouchers.findByCode(code);
     if (!voucher || (userId !== undefined && voucher.userId !== userId))
       throw new DomainError('not-found', 'voucher_not_found', 'There is no such voucher.');
@@ -58,7 +53,7 @@ export class ReadVouchers {
   /** One page, by default of the customer's 20 newest vouchers. */
   async list(input: ListVouchersInput): Promise<Page<Voucher>> {
     // The schema of the route reads the limit from the text of a URL.
-    const { userId, ...filter } = parseInput(voucherCalls.list, { ...input, limit: input.limit?.toString() });
+    const { userId, ...filter } = parseCall(voucherCalls.list, { ...input, limit: input.limit?.toString() });
     return this.vouchers.list(userId, filter);
   }
 }

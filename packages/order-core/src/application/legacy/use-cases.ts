@@ -100,9 +100,9 @@ export class CancelOrder extends PlainCancelOrder {
     clock: Clock,
     rules: ShopRules | undefined = safeguardsOf(orders).rules,
     payments: PaymentSummaries | undefined = safeguardsOf(orders).payments,
-    warnings: Warnings = console,
+    _warnings?: Warnings,
   ) {
-    super(orders, clock, rules ?? new MissingRules(), payments ?? new MissingPayments(), warnings);
+    super(orders, clock, rules ?? new MissingRules(), payments ?? new MissingPayments());
   }
 
   /** Whether this instance knows who may cancel a sent order, and how much of a partly sent order is left to refund. */

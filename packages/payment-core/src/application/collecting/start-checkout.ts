@@ -1,5 +1,5 @@
 import { checkoutBody, type CheckoutResponse, orderIdParam, text } from '@ordermill/contracts';
-import { parseInput } from '@ordermill/kernel';
+import { parseCall } from '@ordermill/kernel';
 import type { PayOnPage } from './pay-on-page.js';
 
 export interface StartCheckoutInput {
@@ -28,7 +28,7 @@ export class StartCheckout {
   ) {}
 
   async execute(input: StartCheckoutInput): Promise<CheckoutResponse> {
-    const { requestedBy, ...request } = parseInput(checkoutInput, input);
+    const { requestedBy, ...request } = parseCall(checkoutInput, input);
     const { url, expiresAt } = await this.payOnPage.start({ ...request, userId: requestedBy, isStorefront: true });
     // The simulated gateway names only a path.
     return { url: new URL(url, this.settings.publicUrl ?? request.returnUrl).href, expiresAt };

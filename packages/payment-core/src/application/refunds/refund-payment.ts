@@ -1,5 +1,5 @@
 import { isPseudonym, orderIdParam, type Refund, refundBody, text } from '@ordermill/contracts';
-import { type Clock, DomainError, formatMoney, invalidField, parseInput, parseMoney } from '@ordermill/kernel';
+import { type Clock, DomainError, formatMoney, invalidField, parseCall, parseMoney } from '@ordermill/kernel';
 import { decide } from '../../domain/decide.js';
 import { conflict, onlyProvider, type Payment, type StoredPayment, sumOf } from '../../domain/payment.js';
 import { idOfPartByHand } from '../../domain/refunds/new-refunds.js';
@@ -55,7 +55,7 @@ export class RefundPayment {
   ) {}
 
   async execute(input: RefundPaymentInput): Promise<RefundPaymentResult> {
-    const { idempotencyKey, ...request } = parseInput(refundInput, input);
+    const { idempotencyKey, ...request } = parseCall(refundInput, input);
     const refundId = this.ids.create(request.orderId, idempotencyKey);
     return this.unitOfWork.run(async () => {
       if (idempotencyKey !== undefined) {

@@ -58,17 +58,14 @@ describe('vouchers in PostgreSQL', () => {
   it('are read by the use case with the defaults and the validation of the routes', async () => {
     await vouchersWith(() => 'AAAA-AAAA-AAAA').execute(first, order);
     await vouchersWith(() => 'BBBB-BBBB-BBBB').execute(second, order);
-    const warnings: string[] = [];
-    const read = new ReadVouchers(queries, { warn: (message) => warnings.push(message) });
+    const read = new ReadVouchers(queries);
     expect(await read.find({ code: 'aaaa aaaaaaaa' })).to.include({ orderId: first });
-    expect(warnings).to.deep.equal([]);
-    expect(await read.find({ code: 'aaaa aaaaaaaa', userId: undefined })).to.include({ orderId: first });
-    expect(warnings.join()).to.include('ReadVouchers was called with userId: undefined');
     expect((await read.list({ userId: 'ada' })).data).to.have.length(2);
     expect((await read.list({ userId: 'ada', limit: 1 })).data).to.have.length(1);
 
     const refusalOf = (call: Promise<unknown>) => call.catch((error: unknown) => error);
     expect(await refusalOf(read.find({ code: 'AAAA-AAAA-AAAA', userId: 'bob' }))).to.include({ code: 'voucher_not_found' });
+    expect(await refusalOf(read.find({ code: 'AAAA-AAAA-AAAA', userId: undefined }))).to.include({ kind: 'unauthenticated' });
     expect(await refusalOf(read.find({ code: 'nonsense' }))).to.include({ code: 'invalid_request' });
     expect(await refusalOf(read.list({ userId: 'ada', limit: 101 }))).to.include({ code: 'invalid_request' });
     // Without a customer, the query would find everyone's vouchers.
