@@ -5,6 +5,7 @@ import { ExplainedError } from '@ordermill/http-kit';
 import { z } from 'zod';
 import { checkKeys, checkMigrations, checkNotAsync, checkTimeout } from './checks.js';
 import { type Background, type ServiceAdapters, type ServiceModule, together } from './module.js';
+import { recordCalls, requireCalls } from './original-handlers.js';
 import { checkRoutes, type Routers } from './routers.js';
 import { defaultTimeoutMs, findUnlimited, withTimeouts } from './timeouts.js';
 import type { Resolve, Wiring } from './wiring.js';
@@ -36,6 +37,11 @@ export interface ServiceExtension<Settings = unknown, Events extends Catalog = N
    */
   readonly timeoutMs?: number;
   /**
+   * The types of events and timers whose handlers in this extension may skip the service's own handler. Any other handler for a
+   * type that the service handles must call the original through `base`, or the attempt fails without retries and changes nothing.
+   */
+  readonly replaces?: readonly string[];
+  /**
    * Adds bindings, or replaces the service's bindings. An adapter cannot depend on the port that it replaces, so to wrap an
    * adapter, create it yourself.
    *
@@ -66,9 +72,9 @@ export interface BaseAdapters<Events extends Catalog = NoEvents> {
  * twice.
  */
 export interface ExtensionAdapters<Events extends Catalog = NoEvents> extends Routers {
-  /** By event type. Each replaces the service's handler of its type, and the service subscribes to new types. */
+  /** By event type. Each must call the original in `base`, if there is one, unless `replaces` lists its type. The service subscribes to new types. */
   readonly handlers?: HandlersOf<typeof shopCatalog & Events> & Handlers;
-  /** By timer type. Each replaces the service's handler of its type. */
+  /** By timer type. Each must call the original in `base`, unless `replaces` lists its type. */
   readonly timers?: BaseAdapters['timers'];
   /**
    * Runs in every instance. `start` is called when the service starts, and `drain` has two seconds when it stops. For work that
@@ -97,8 +103,8 @@ export const extendService = <Settings, Events extends Catalog = NoEvents>(
   if (!Object.hasOwn(servicePaths, module.name))
     throw new ExplainedError(`extendService takes one of the shop's modules. To change ${module.name}, edit its own definition`);
   const place = `extendService(${module.name})`;
-  checkKeys(place, extension, ['settings', 'catalog', 'migrations', 'timeoutMs', 'wire', 'adapters']);
-  const { timeoutMs = defaultTimeoutMs } = extension;
+  checkKeys(place, extension, ['settings', 'catalog', 'migrations', 'timeoutMs', 'replaces', 'wire', 'adapters']);
+  const { timeoutMs = defaultTimeoutMs, replaces = [] } = extension;
   checkTimeout(`${place}: timeoutMs`, timeoutMs);
   const catalog = mergeCatalogs(place, module.catalog, extension.catalog ?? {});
   const migrations = [...module.migrations, ...(extension.migrations ?? [])];
@@ -120,15 +126,18 @@ export const extendService = <Settings, Events extends Catalog = NoEvents>(
     },
     adapters: (get) => {
       const base = module.adapters(get);
-      const added: AddedAdapters =
-        extension.adapters?.(get, { handlers: base.handlers, timers: base.timers } as unknown as BaseAdapters<Events>) ?? {};
+      const originals = { handlers: recordCalls(base.handlers), timers: recordCalls(base.timers) };
+      const added: AddedAdapters = extension.adapters?.(get, originals as unknown as BaseAdapters<Events>) ?? {};
       checkKeys(`${place}: the result of adapters()`, added, ['router', 'openRouter', 'handlers', 'timers', 'background']);
       checkRoutes(place, servicePaths[module.name], added, [base, ...(base.addedRouters ?? [])]);
       checkHandlers(place, get(KnownEvents).catalog, base, added);
+      checkReplaces(place, replaces, added);
+      const handlers = requireCalls('handlers', added.handlers ?? {}, base.handlers, replaces);
+      const timers = requireCalls('timers', added.timers ?? {}, base.timers, replaces);
       // The service's own handlers may call what `wire` has bound.
       const unlimited = extension.wire ? { handlers: findUnlimited(base.handlers), timers: findUnlimited(base.timers) } : {};
       const limitedBase = withDeadlines(base, unlimited, Math.max(timeoutMs, defaultTimeoutMs));
-      return mergeAdapters(limitedBase, added, timeoutMs);
+      return mergeAdapters(limitedBase, { ...added, handlers, timers }, timeoutMs);
     },
   };
   return extended;
@@ -158,7 +167,7 @@ const mergeCatalogs = (place: string, base: Catalog, added: Catalog): Catalog =>
   return { ...base, ...added };
 };
 
-type AddedAdapters = Omit<ExtensionAdapters, 'handlers'> & { readonly handlers?: Handlers };
+type AddedAdapters = Omit<ExtensionAdapters, 'handlers' | 'timers'> & Partial<Pick<ServiceAdapters, 'handlers' | 'timers'>>;
 
 const checkHandlers = (place: string, catalog: Catalog, base: ServiceAdapters, added: AddedAdapters): void => {
   const handledTypes = Object.keys(added.handlers ?? {});
@@ -177,6 +186,14 @@ const checkHandlers = (place: string, catalog: Catalog, base: ServiceAdapters, a
     const known = Object.keys(base.timers).join(', ') || 'none';
     throw new ExplainedError(`${place}: the service has no timer "${type}". Its timers: ${known}`);
   }
+};
+
+const checkReplaces = (place: string, replaces: readonly string[], { handlers, timers }: AddedAdapters): void => {
+  const unhandled = replaces.find((type) => !handlers?.[type] && !timers?.[type]);
+  if (unhandled !== undefined)
+    throw new ExplainedError(
+      `${place}: replaces lists "${unhandled}", but the extension has no handler for it. Correct the type, or add a handler`,
+    );
 };
 
 /** Slow timers hold up no other work, and the base's handler may make several calls to a provider. */

@@ -50,6 +50,7 @@ describe('A mistake in an extension', () => {
     ['middleware that capitals would skip', returning({ router: guarded(false) }), '{ sensitive: true }'],
     ['an unknown event', returning({ handlers: { 'order.shipped': nothing } }), 'unknown event "order.shipped"'],
     ['an unknown timer', returning({ timers: { 'order.due': nothing } }), 'Its timers: order.dispatch-due'],
+    ['a replaced type without a handler', { replaces: ['order.dispatch-due'] }, 'replaces lists "order.dispatch-due"'],
     ['a redefined event', { catalog: { 'order.sent': { ...catalog['order.sent'] } } }, 'defines it already'],
     ['a definition under another type', { catalog: { 'stock.sent': catalog['order.sent'] } }, "defineEvent('stock.sent'"],
     ['a route of another service', returning({ router: routeAt('/api/ordersx') }), 'below /api/orders'],
