@@ -21,7 +21,6 @@ import {
 import { PostgresVoucherAudit, PostgresVoucherQueries, PostgresVoucherUses } from './adapters/postgres/voucher-queries.js';
 import { PostgresVoucherReports } from './adapters/postgres/voucher-reports.js';
 import { AdvanceVoucher } from './application/advance-voucher.js';
-import { ApplyRulePerOrder } from './application/apply-rule-per-order.js';
 import { ApplyVoucherPolicy } from './application/apply-voucher-policy.js';
 import { FollowOrder } from './application/follow-order.js';
 import { GrantVoucher } from './application/grant-voucher.js';
@@ -75,8 +74,7 @@ export const voucherModule = defineService({
     use(IssueEarnedVoucher, ApplyVoucherPolicy, VoucherRepository, VoucherCodes, Clock);
     use(FollowOrder, KnownOrders, ApplyVoucherPolicy, AdvanceVoucher, RedeemVoucher, ReleaseVoucher);
     use(AdvanceVoucher, VoucherRepository, Clock);
-    use(ApplyVoucherPolicy, VoucherPolicy, ApplyRulePerOrder, AdvanceVoucher, TermsRepository);
-    use(ApplyRulePerOrder, PolicyCaller, AdvanceVoucher, VoucherRepository, TermsRepository, Clock, VoucherRule);
+    use(ApplyVoucherPolicy, VoucherPolicy, PolicyCaller, AdvanceVoucher, VoucherRepository, TermsRepository, Clock, VoucherRule);
     use(RedeemVoucher, VoucherRepository, RedemptionRepository, VoucherQueries, Clock);
     use(ReleaseVoucher, VoucherRepository, RedemptionRepository, VoucherQueries, Clock);
     use(ReadVouchers, VoucherQueries);

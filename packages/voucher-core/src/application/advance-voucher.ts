@@ -1,6 +1,6 @@
 import type { Clock } from '@ordermill/kernel';
 import { decide, type VoucherCommand } from '../domain/decide.js';
-import type { EarningOrder, VoucherRule } from '../domain/rule.js';
+import type { VoucherRule } from '../domain/rule.js';
 import type { Reduction } from '../domain/terms.js';
 import type { VoucherState } from '../domain/voucher.js';
 import type { VoucherRepository } from './ports/repositories.js';
@@ -13,12 +13,7 @@ export class AdvanceVoucher {
   ) {}
 
   /** Allows redemption once the order is delivered and can no longer be cancelled. */
-  unlock(orderId: string, order: Omit<EarningOrder, 'discount'>, rule: VoucherRule): Promise<VoucherState> {
-    return this.change(orderId, { type: 'unlock', order, rule, at: this.now() });
-  }
-
-  /** As `unlock`, for an order whose rule may not be known yet, so that no amount is too small. */
-  unlockUnderAnyRule(orderId: string): Promise<VoucherState> {
+  unlock(orderId: string): Promise<VoucherState> {
     return this.change(orderId, { type: 'unlock-under-any-rule', at: this.now() });
   }
 

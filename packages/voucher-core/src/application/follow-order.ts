@@ -23,8 +23,8 @@ export class FollowOrder {
     if (order.voucherCode !== null) await this.redeemVoucher.execute(orderId, order.voucherCode, order);
   }
 
-  delivered(orderId: string, order: EventData<'order.delivered'>): Promise<unknown> {
-    return this.applyPolicy.delivered(orderId, order);
+  delivered(orderId: string): Promise<unknown> {
+    return this.advanceVoucher.unlock(orderId);
   }
 
   async cancelled(orderId: string, order: EventData<'order.cancelled'>): Promise<void> {

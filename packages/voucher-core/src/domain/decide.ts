@@ -16,9 +16,8 @@ export const decide = (command: VoucherCommand, voucher: VoucherState): readonly
     case 'issue':
       return issue(voucher, command);
     case 'unlock':
-      return unlock(voucher, command);
     case 'unlock-under-any-rule':
-      return unlockUnderAnyRule(voucher, command);
+      return unlock(voucher, command);
     case 'reduce':
       return reduce(voucher, command);
     case 'revoke':
@@ -44,13 +43,8 @@ const issue = (voucher: VoucherState, { order, rule, code, at }: Command<'issue'
   return [{ type: 'voucher.issued', time: at, actor, data }];
 };
 
-/** A delivery does not state the discount. An order that is too small even without a discount will never have a voucher to unlock. */
-const unlock = (voucher: VoucherState, { order, rule, at }: Command<'unlock'>): VoucherEvent[] => {
-  const mayEarn = earns({ ...order, discount: '0' }, rule);
-  return mayEarn || exists(voucher) ? unlockUnderAnyRule(voucher, { at }) : [];
-};
-
-const unlockUnderAnyRule = (voucher: VoucherState, { at }: Command<'unlock-under-any-rule'>): VoucherEvent[] => {
+/** Even a small order's delivery is recorded, because the rule under which it may earn a voucher is not known until `issue`. */
+const unlock = (voucher: VoucherState, { at }: Command<'unlock-under-any-rule'>): VoucherEvent[] => {
   const awaitsDelivery = voucher === undefined || (exists(voucher) && voucher.locked);
   return awaitsDelivery ? [{ type: 'voucher.unlocked', time: at, actor, data: { reason: 'order_delivered' } }] : [];
 };

@@ -12,6 +12,7 @@ export const followUpsOf = (event: VoucherEvent): readonly FollowUp[] => {
     case 'voucher.revoked':
       return [{ type: 'cancel-expiry' }];
     case 'voucher.withheld':
+    case 'voucher.reduction-noted':
     case 'voucher.unlocked':
     case 'voucher.forfeited':
     case 'voucher.expired':

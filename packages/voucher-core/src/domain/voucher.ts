@@ -1,4 +1,5 @@
 import type { EventOf, DomainEvent, VoucherStatus } from '@ordermill/contracts';
+import type { ReductionNoted } from './terms.js';
 
 export interface Voucher {
   readonly code: string;
@@ -43,6 +44,8 @@ export type VoucherEvent =
   | EventOf<'voucher.issued' | 'voucher.revoked' | 'voucher.expired'>
   // The earning order was cancelled, refunded or reduced before its voucher was issued, so it never gets one.
   | DomainEvent<'voucher.withheld', { readonly reason: string }>
+  // The earning order was reduced before its rule was known. The order's terms hold the same note.
+  | ReductionNoted
   // The earning order was delivered. This event may come before the voucher is issued.
   | DomainEvent<'voucher.unlocked', { readonly reason: string }>
   // Another order redeemed the voucher.
@@ -67,11 +70,13 @@ export const evolve = (voucher: VoucherState, event: VoucherEvent, id: string): 
         forfeited: false,
         createdAt: event.time,
         updatedAt: event.time,
-        // The version counts events, including an early `voucher.unlocked`.
+        // The version counts changes of the state, including an early `voucher.unlocked`.
         version: voucher === 'unlocked' ? 2 : 1,
       };
     case 'voucher.withheld':
       return 'withheld';
+    case 'voucher.reduction-noted':
+      return voucher;
     case 'voucher.unlocked':
       return voucher === undefined ? 'unlocked' : update({ locked: false });
     case 'voucher.reserved':

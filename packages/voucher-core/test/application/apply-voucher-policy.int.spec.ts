@@ -9,7 +9,6 @@ import { DefaultVoucherPolicy } from '../../src/adapters/policy/default-voucher-
 import { TimedPolicyCaller } from '../../src/adapters/policy/timed-policy-caller.js';
 import { PostgresTermsRepository, PostgresVoucherRepository } from '../../src/adapters/postgres/repositories.js';
 import { AdvanceVoucher } from '../../src/application/advance-voucher.js';
-import { ApplyRulePerOrder } from '../../src/application/apply-rule-per-order.js';
 import { ApplyVoucherPolicy } from '../../src/application/apply-voucher-policy.js';
 import { IssueEarnedVoucher } from '../../src/application/issue-earned-voucher.js';
 import { type VoucherCodes, voucherModule, type VoucherPolicy, type VoucherRule } from '../../src/index.js';
@@ -39,15 +38,16 @@ describe('VoucherPolicy', () => {
     const clock = new SystemClock();
     const terms = new PostgresTermsRepository(unitOfWork);
     const advance = new AdvanceVoucher(vouchers, clock);
-    const perOrder = new ApplyRulePerOrder(new TimedPolicyCaller(policy, { ms }), advance, vouchers, terms, clock, settings);
-    const apply = new ApplyVoucherPolicy(policy, perOrder, advance, terms);
+    const caller = new TimedPolicyCaller(policy, { ms });
+    const apply = new ApplyVoucherPolicy(policy, caller, advance, vouchers, terms, clock, settings);
     const issue = new IssueEarnedVoucher(apply, vouchers, codes, clock);
-    return (orderId: string, amount: number, step: Step): Promise<unknown> =>
-      unitOfWork.run(() => {
+    return (orderId: string, amount: number, step: Step, beforeCommit?: () => Promise<unknown>): Promise<unknown> =>
+      unitOfWork.run(async () => {
         const order = { userId: 'ada', amount: String(amount), discount: '0', currency: 'EUR' };
-        if (step === 'sent') return issue.execute(orderId, order);
-        if (step === 'delivered') return apply.delivered(orderId, order);
-        return apply.reduced(orderId, { kept: String(step), currency: 'EUR', reason: 'goods_returned' });
+        if (step === 'sent') await issue.execute(orderId, order);
+        else if (step === 'delivered') await advance.unlock(orderId);
+        else await apply.reduced(orderId, { kept: String(step), currency: 'EUR', reason: 'goods_returned' });
+        await beforeCommit?.();
       });
   };
   const byDefault = () => replicaWith(new DefaultVoucherPolicy(settings));
@@ -94,20 +94,20 @@ describe('VoucherPolicy', () => {
     await fc.assert(property, { seed: 53, numRuns: 100 });
   });
 
-  it('stores only the events of the voucher by default', async () => {
+  it('stores no rule by default', async () => {
     const handle = byDefault();
     const [large, small] = [randomUUID(), randomUUID()];
-    for (const step of [120, 'sent', 'delivered', 100] as const) await handle(large, 150, step);
+    for (const step of ['sent', 120, 'delivered', 100] as const) await handle(large, 150, step);
     for (const step of ['delivered', 'sent'] as const) await handle(small, 100, step);
     expect(await storedTypes(large)).to.deep.equal(['voucher.issued', 'voucher.unlocked', 'voucher.revoked']);
-    expect(await storedTypes(small)).to.deep.equal([]);
+    expect(await storedTypes(small)).to.deep.equal(['voucher.unlocked']);
   });
 
   it('does the same for any policy that has one rule for every order, without asking it', async () => {
     const ruleForEveryOrder = { ...settings, threshold: '50.00', value: '12.00' };
     const handle = replicaWith({ ruleForEveryOrder, ruleFor: () => Promise.reject(new Error('asked')) });
     const orderId = randomUUID();
-    for (const step of ['delivered', 60, 'sent'] as const) await handle(orderId, 80, step);
+    for (const step of ['delivered', 'sent', 60] as const) await handle(orderId, 80, step);
     expect(await usableValue(orderId)).to.equal('12.00');
     await handle(orderId, 80, 50);
     expect(await storedTypes(orderId)).to.deep.equal(['voucher.unlocked', 'voucher.issued', 'voucher.revoked']);
@@ -130,6 +130,35 @@ describe('VoucherPolicy', () => {
     expect(await usableValue(orderId)).to.equal('12.00');
     await byDefault()(orderId, 80, 50);
     expect(await usableValue(orderId)).to.equal(undefined);
+  });
+
+  it('unlocks a voucher whose delivery was handled by a replica without the policy', async () => {
+    const orderId = randomUUID();
+    await byDefault()(orderId, 80, 'delivered');
+    await replicaWith(answering(ruleAbove(50)))(orderId, 80, 'sent');
+    expect(await usableValue(orderId)).to.equal('12.00');
+  });
+
+  it('judges an early reduction by the rule of the replica that issues the voucher', async () => {
+    const withPolicy = replicaWith(answering(ruleAbove(130)));
+    for (const [first, second, kept, expected] of [
+      [byDefault(), withPolicy, 120, undefined],
+      [byDefault(), withPolicy, 140, '12.00'],
+      [withPolicy, byDefault(), 80, undefined],
+      [withPolicy, byDefault(), 120, '5.00'],
+    ] as const) {
+      const orderId = randomUUID();
+      await first(orderId, 150, kept);
+      for (const step of ['sent', 'delivered'] as const) await second(orderId, 150, step);
+      expect(await usableValue(orderId), `${kept} are kept`).to.equal(expected);
+    }
+  });
+
+  it('revokes a voucher that a replica without the policy issues while a reduction is being noted', async () => {
+    const orderId = randomUUID();
+    await replicaWith(answering(ruleAbove(130)))(orderId, 150, 80, () => byDefault()(orderId, 150, 'sent'));
+    await byDefault()(orderId, 150, 'delivered');
+    expect(await storedTypes(orderId)).to.include.members(['voucher.issued', 'voucher.revoked']);
   });
 
   it('fails only the event of a policy that hangs or has an outage, and accepts a later answer', async () => {

@@ -66,7 +66,7 @@ describe('Voucher', () => {
     aVoucher(unlocked).when(issue('100.01')).then(issued(false));
     aVoucher(unlocked, issued(false)).when(issue('100.01')).then();
     aVoucher(unlocked, issued(false)).when(unlock('100.01')).then();
-    aVoucher().when(unlock('100.00')).then();
+    aVoucher().when(unlock('100.00')).then(unlocked);
   });
 
   it('is not issued in another currency', () => {

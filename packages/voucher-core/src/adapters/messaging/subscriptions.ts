@@ -8,7 +8,7 @@ export const voucherSubscriptions = (get: Resolve): Subscriptions<'voucher'> => 
   return {
     'order.created': ({ subject, data }) => order.created(subject, data),
     'order.sent': ({ subject, data }) => issueEarnedVoucher.execute(subject, data),
-    'order.delivered': ({ subject, data }) => order.delivered(subject, data),
+    'order.delivered': ({ subject }) => order.delivered(subject),
     'order.cancelled': ({ subject, data }) => order.cancelled(subject, data),
     'order.items-cancelled': ({ subject, data }) => order.reduced(subject, data, 'items_cancelled'),
     'order.return-received': ({ subject, data }) => order.reduced(subject, data, 'goods_returned'),

@@ -18,7 +18,7 @@ export abstract class RedemptionRepository {
   abstract change(orderId: string, decide: (redemption: RedemptionState) => readonly RedemptionEvent[]): Promise<RedemptionState>;
 }
 
-/** Stores the terms of each order for which the policy is asked. */
+/** Stores the rule and the early reductions of an order. */
 export abstract class TermsRepository {
   abstract read(orderId: string): Promise<Terms>;
   /** `decide` is pure: it runs again after a conflict with another change of the terms. */
