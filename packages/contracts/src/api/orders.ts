@@ -59,6 +59,9 @@ const addressResponse = personal(shippingAddress.extend({ company: optionalText,
 const orderPayment = z.object({
   status: paymentStatus,
   refunded: decimal.meta({ description: 'Money that went back to the customer, lost disputes included.', examples: ['0.00'] }),
+  owedForItems: decimal
+    .exactOptional()
+    .meta({ description: 'Only while refunds for cancelled or returned items are unpaid: their sum, which `refunded` lacks.' }),
   onCredit: z
     .boolean()
     .exactOptional()

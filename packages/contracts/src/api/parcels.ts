@@ -20,7 +20,8 @@ const linesInput = withAtMost(
 );
 
 const refund = priceInput.nullish().meta({
-  description: 'Replaces the default refund, for example to deduct postage. It may be 0, and for a free order it must be.',
+  description:
+    'Replaces the default refund, for example to deduct postage. It may be 0, and at most what is left of the payment.',
 });
 
 const params = z.object({ id: orderIdParam });
@@ -62,6 +63,7 @@ export const parcelOperations = {
       'no_items',
       'quantity_exceeded',
       'refund_not_allowed',
+      'refund_exceeds_captured',
     ],
     examples: {
       soldOut: {
@@ -182,6 +184,7 @@ export const parcelOperations = {
       'order_erased',
       'quantity_exceeded',
       'refund_not_allowed',
+      'refund_exceeds_captured',
     ],
     examples: {
       all: { summary: 'All pieces, with the default refund', params: first, leadsTo: 200 },

@@ -25,7 +25,7 @@ interface WithNote {
 }
 
 interface WithRefund {
-  /** By default the customer gets back what they paid for the pieces. It may be 0. */
+  /** By default the customer gets back what they paid for the pieces. It may be 0. More than is left of the payment rejects with `refund_exceeds_captured`. */
   readonly refund?: string | number | null | undefined;
 }
 

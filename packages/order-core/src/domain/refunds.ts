@@ -41,6 +41,8 @@ export interface Refund {
   readonly isPaid: boolean;
   /** True while a lost dispute or a full refund has returned money, so that a small refund does not mean that the customer is due little. */
   readonly isCovered?: boolean;
+  /** Limits `refund`. Without it, the whole charge counts as received. */
+  readonly payment?: PaymentSummary | undefined;
 }
 
 export type MoneyState = Omit<Refund, 'refund'>;
@@ -49,24 +51,29 @@ export type MoneyState = Omit<Refund, 'refund'>;
 export const moneyStateOf = ({ status }: Order, payment: PaymentSummary | undefined): MoneyState => ({
   isPaid: status !== 'created' && !payment?.onCredit && !payment?.withdrawn,
   isCovered: payment?.hasLoss ?? false,
+  payment,
 });
 
 type Outcome = Pick<EventData<'order.items-cancelled'>, 'refund' | 'covered' | 'kept' | 'noGoodsLeft'>;
 
 /** What follows when the customer gives up these pieces. */
-export const outcomeOf = (pieces: Lines, { refund = null, isPaid, isCovered = false }: Refund, order: Order): Outcome => {
+export const outcomeOf = (
+  pieces: Lines,
+  { refund = null, isPaid, isCovered = false, payment }: Refund,
+  order: Order,
+): Outcome => {
   const { currency } = order;
   expectRefundable(refund, order);
   const piecesOf = tally(pieces);
   const worth = sumOf(pricedLinesOf(order).map((line, index) => defaultRefundOf(line, piecesOf(index))));
-  // The payment service would reduce a larger refund too, but storefronts tell their customers what the event says.
-  const minor = refund === null ? worth : Math.min(parseRefund(refund, currency), chargeOf(order));
+  const minor = refund === null ? worth : parseRefund(refund, currency);
   if (minor > 0 && !isPaid)
     throw new DomainError(
       'conflict',
       'payment_not_captured',
       'The order is not paid, so nothing can be refunded. Give a refund of 0, and correct your invoice. When it is paid, record the transfer with the smaller amount.',
     );
+  if (refund !== null) expectAvailable(minor, order, payment);
   // If the money never came or has gone back already, a smaller refund does not mean that the shop keeps the difference.
   const givenUp = isPaid && !isCovered ? minor : Math.max(minor, worth);
   return {
@@ -75,6 +82,15 @@ export const outcomeOf = (pieces: Lines, { refund = null, isPaid, isCovered = fa
     kept: formatMoney({ minor: Math.max(0, keptOf(order) - givenUp), currency }),
     noGoodsLeft: leavesNoGoods(pieces, order),
   };
+};
+
+/** A larger amount is probably a typo, such as 1450 for 14.50, so reducing it would refund the whole payment. */
+const expectAvailable = (minor: number, order: Order, payment: PaymentSummary | undefined): void => {
+  const { currency } = order;
+  const { available } = allocateRefunds(order, payment);
+  if (minor <= available) return;
+  const message = `Only ${formatMoney({ minor: available, currency })} ${currency} of the payment can still be refunded.`;
+  throw new DomainError('unprocessable', 'refund_exceeds_captured', message);
 };
 
 /** What an order stores as `kept` after an event. It stores nothing as long as the charge less all refunds gives the same amount. */
@@ -93,21 +109,25 @@ const keptOf = (order: Order): number => {
   return chargeOf(order) - refunds;
 };
 
+interface Allocation extends Pick<OrderProgress, 'cancellations' | 'returns'> {
+  /** In minor units: the part of these refunds that has not been paid yet. */
+  readonly owed: number;
+  /** In minor units: what is left of the payment for further refunds. */
+  readonly available: number;
+}
+
 /**
  * The cancellations and returns of an order, each with the refund that the customer really gets. That is what the payment service has paid, or until
  * then as much of the requested amount as the payment can still cover.
  */
-export const withRealRefunds = (
-  order: Order,
-  payment: PaymentSummary | undefined,
-): Pick<OrderProgress, 'cancellations' | 'returns'> => {
+export const allocateRefunds = (order: Order, payment: PaymentSummary | undefined): Allocation => {
   const { currency, cancellations = [], returns = [] } = order;
-  if (cancellations.length + returns.length === 0) return { cancellations: [], returns: [] };
   const settled = payment?.itemRefunds ?? [];
   const minorOf = (amount: string | null | undefined): number => parseMoney(amount ?? 0, currency).minor;
   const isDecided = payment?.status === 'confirmed' || payment?.status === 'refunded' || payment?.withdrawn;
   const received = isDecided ? minorOf(payment.moved.received) : chargeOf(order);
-  let available = Math.max(0, received - minorOf(payment?.moved.refunded)) + sumUnassignedRefunds(settled);
+  const unrefunded = Math.max(0, received - minorOf(payment?.moved.refunded));
+  let available = unrefunded + sumUnassignedRefunds(settled);
 
   const requests = [
     ...cancellations.map((part) => ({ part, reason: 'items_cancelled', time: part.createdAt })),
@@ -125,6 +145,8 @@ export const withRealRefunds = (
   return {
     cancellations: cancellations.map((part) => ({ ...part, refund: amounts.get(part) ?? part.refund })),
     returns: returns.map((part) => ({ ...part, refund: amounts.get(part) ?? null })),
+    owed: Math.max(0, unrefunded - available),
+    available: Math.min(available, unrefunded),
   };
 };
 

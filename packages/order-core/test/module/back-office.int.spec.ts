@@ -641,13 +641,13 @@ describe('The back office of orders', () => {
 
     it('says what a small refund leaves out only while a lost dispute has returned money', async () => {
       const orderId = await place([paid], { items });
-      const cancelOne = () => get(ManageOrder).cancelItems({ ...byAdmin(orderId), lines, refund: '5.00' });
+      const cancelOne = () => get(ManageOrder).cancelItems({ ...byAdmin(orderId), lines, refund: '0.50' });
       await deliver(orderId, disputed, taken, closed({}));
       await cancelOne();
       await deliver(orderId, ['dispute-closed', 9, { ...closed({})[2], outcome: 'won' }]);
       await cancelOne();
       const text = `select data ->> 'covered' as covered from eventing.event_log where subject = $1 and type = 'order.items-cancelled' order by version`;
-      expect(await query(text, orderId)).to.deep.equal([{ covered: '20.00' }, { covered: null }]);
+      expect(await query(text, orderId)).to.deep.equal([{ covered: '24.50' }, { covered: null }]);
     });
 
     it('refunds items on credit only when the invoice is paid', async () => {

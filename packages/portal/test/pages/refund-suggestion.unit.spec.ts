@@ -28,15 +28,18 @@ describe('The refunds apart from those for pieces', () => {
   it('leave out a chargeback that the customer has paid again', () => {
     const order = { currency: 'EUR', payment: { status: 'confirmed', refunded: '70.00', repaid: '70.00' } } as const;
     expect(otherRefundsOf(order)).to.equal('0.00');
-    expect(otherRefundsOf(order, [{ amount: '70.00', status: 'succeeded', reason: 'dispute_lost' }])).to.equal('0.00');
   });
 
   it('are not hidden by an open refund for pieces, and the admin is warned of that one', () => {
     const cancellations = [{ number: 1, lines: [], refund: '1000', createdAt: '' }];
     const open = { amount: '1000', status: 'failed', reason: 'items_cancelled' } as const;
     const paid = { amount: '1000', status: 'succeeded', reason: 'requested' } as const;
-    const order = { currency: 'JPY', cancellations, payment: { status: 'confirmed', refunded: '1000' } } as const;
-    expect(otherRefundsOf(order, [open, paid])).to.equal('1000');
+    const order = {
+      currency: 'JPY',
+      cancellations,
+      payment: { status: 'confirmed', refunded: '1000', owedForItems: '1000' },
+    } as const;
+    expect(otherRefundsOf(order)).to.equal('1000');
     expect(openRefundWarning([open, paid], 'JPY')).to.match(/an open refund of \D*1,000\. A new refund comes in addition/);
     expect(openRefundWarning([paid], 'JPY')).to.equal(undefined);
   });
@@ -65,6 +68,11 @@ describe('The warning for a packer after the mug was cancelled', () => {
     it(`is ${warning ?? 'absent'} for a refund of ${name}`, () => {
       expect(warningOf(refund, refunded)).to.equal(warning);
     });
+
+  it('tells an unpaid refund for the mug from a paid refund for something else', () => {
+    const whileUnpaid = (refunded: string) => warningOf('30.00', refunded, { payment: { refunded, owedForItems: '30.00' } });
+    expect(['0.00', '10.00', '74.90'].map(whileUnpaid)).to.deep.equal([undefined, 'Has a refund', 'Nothing is paid']);
+  });
 
   it('is absent if a voucher paid the order', () => {
     expect(warningOf('0.00', '0.00', { discount: '104.90' })).to.equal(undefined);

@@ -20,7 +20,7 @@ interface PiecesRefund {
   readonly toBody: (values: Readonly<Record<'refund' | 'note', string>>) => RefundedPieces;
 }
 
-/** `payment` is undefined while the payment service does not answer. That service then limits the refund on its own. */
+/** `payment` is undefined while the payment service does not answer. The order service then refuses a refund that is too large. */
 export const piecesRefund = (
   order: OrderResponse,
   payment: PaymentResponse | undefined,
@@ -98,7 +98,7 @@ const withdrawnPayment =
   'The payment was withdrawn, so nothing can be refunded. The customer can then pay the smaller amount by transfer or in cash, but not online.';
 
 const warningsOf = (order: OrderResponse, payment: PaymentResponse | undefined): readonly string[] => {
-  const earlier = otherRefundsOf(order, payment?.refunds);
+  const earlier = otherRefundsOf(order);
   return [
     !isZero(earlier) &&
       `${showMoney(earlier, order.currency)} went back to the customer earlier. If that was for these pieces, deduct it.`,

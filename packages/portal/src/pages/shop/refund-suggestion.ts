@@ -54,26 +54,10 @@ export const reducedInvoiceOf = (
   return formatMoney({ minor: Math.max(0, parseMoney(due, currency).minor - parseMoney(total, currency).minor), currency });
 };
 
-type RefundFacts = Pick<Refund, 'amount' | 'status' | 'reason' | 'surplus'>;
-
-/**
- * What was refunded apart from cancelled items and returns. The pieces that it was meant for are still in the order. Without the payment's
- * `refunds`, the result is too low while a refund for pieces is unpaid, because the order knows only the sum of the paid ones.
- */
-export const otherRefundsOf = (
-  order: Pick<OrderResponse, 'currency' | 'payment' | 'cancellations' | 'returns'>,
-  refunds?: readonly RefundFacts[],
-): string => {
+/** What was refunded apart from cancelled items and returns. The pieces that it was meant for are still in the order. */
+export const otherRefundsOf = (order: Pick<OrderResponse, 'currency' | 'payment' | 'cancellations' | 'returns'>): string => {
   const { currency, payment } = order;
-  const minorOf = (amount: string | null | undefined): number => parseMoney(amount ?? 0, currency).minor;
-  if (refunds) {
-    const others = refunds.filter(
-      ({ status, reason, surplus }) => status === 'succeeded' && !surplus && !reason.startsWith('items_'),
-    );
-    const wentBack = others.reduce((total, { amount }) => total + minorOf(amount), 0);
-    return formatMoney({ minor: Math.max(0, wentBack - minorOf(payment?.repaid)), currency });
-  }
-  const forPieces = sumRefundsForPieces(order);
+  const forPieces = sumRefundsForPieces(order) - parseMoney(payment?.owedForItems ?? 0, currency).minor;
   const other = netRefundedOf(order) - forPieces;
   const isRounding = forPieces > 0 && other < refundStepOf(currency);
   return formatMoney({ minor: isRounding ? 0 : other, currency });
@@ -86,7 +70,10 @@ const refundStepOf = (currency: string): number => {
 };
 
 /** Warns an admin who may be about to pay a second time what an open refund already stands for. */
-export const openRefundWarning = (refunds: readonly RefundFacts[], currency: string): string | undefined => {
+export const openRefundWarning = (
+  refunds: readonly Pick<Refund, 'amount' | 'status' | 'surplus'>[],
+  currency: string,
+): string | undefined => {
   const open = refunds.filter(({ status, surplus }) => status !== 'succeeded' && !surplus);
   if (open.length === 0) return undefined;
   const amounts = open.map(({ amount }) => showMoney(amount, currency)).join(' and ');
@@ -105,7 +92,8 @@ export const hasOtherRefund = (order: OrderResponse): boolean => {
 
 /** Whether refunds, paid or not, take all that the customer was charged. A free order is meant to be free, so it does not count. */
 export const isNothingPaid = (order: OrderResponse): boolean => {
-  const refunded = Math.max(sumRefundsForPieces(order), netRefundedOf(order));
+  const owed = parseMoney(order.payment?.owedForItems ?? 0, order.currency).minor;
+  const refunded = Math.max(sumRefundsForPieces(order), netRefundedOf(order) + owed);
   return refunded > 0 && refunded >= chargeOf(order);
 };
 
