@@ -54,7 +54,7 @@ export const userOperations = {
     method: 'delete',
     summary: 'Erase the personal data of a user',
     description:
-      'Replaces names, addresses, descriptions, cards and the user id in events and views. Orders and amounts stay. If it was interrupted, repeat it.',
+      'Replaces names, addresses, descriptions, cards, typed references and the user id in events and views. Orders and amounts stay. If it was interrupted, repeat it.',
     responses: { 200: { description: 'The data is erased.', body: userErasure } },
     problems: ['erasure_blocked', 'invalid_id', 'broker_unavailable', 'read_only'],
     examples: { unknown: { summary: 'A user without orders', params: { userId: 'nobody' }, leadsTo: 200 } },

@@ -75,7 +75,7 @@ export const paymentEvents = {
   ),
   /**
    * `attemptId` and `reference` identify a card payment at the payment gateway. They are null when a policy decided. Without an `attemptId`,
-   * `reference` is the admin's reference of money that was received elsewhere.
+   * `reference` is the admin's reference of money that was received elsewhere. Erasure removes such a reference, also from `decision`.
    */
   'payment.confirmed': defineEvent(
     'payment.confirmed',

@@ -34,6 +34,16 @@ const applyRules = (json: string, rules: readonly ErasureRule[]): string => {
   return result;
 };
 
+/**
+ * SQL: JSON text without the reference that an admin has typed for a payment. A provider's reference has the same field, so no mark can describe
+ * this. The payment service's own records have hashes by now, which stay.
+ */
+const withoutReceipt = (json: string, original: string, type: string): string => {
+  const start = `case when ${type} in ('payment.confirmed', 'payment.confirmation-withdrawn') and ${original} !~ '"attemptId": ?"'
+    then '("received elsewhere: |"reference": ?")' else '("received elsewhere: )' end`;
+  return String.raw`regexp_replace(${json}, ${start} || '(?!erased [0-9a-f]{8}")(?:[^"\\]|\\.)*"', '\1erased"', 'g')`;
+};
+
 // `actor` is an attribute of every event, outside its data.
 const userIdNames = [...new Set(['actor', ...erasureRules.userIds])].join('|');
 
@@ -48,7 +58,7 @@ const sql: ErasureSql = {
       ([pattern, rules]) => `when ${type}::text like '${pattern}' then ${applyRules(text, rules)}`,
     );
     const erased = applyRules(`case ${cases.join(' ')} else ${text} end`, erasureRules.everywhere);
-    return replaced(erased, userIdNames, `"' || $5 || '"`, `"' || $2 || '"`);
+    return replaced(withoutReceipt(erased, text, `${type}::text`), userIdNames, `"' || $5 || '"`, `"' || $2 || '"`);
   },
 };
 

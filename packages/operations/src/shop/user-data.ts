@@ -4,7 +4,7 @@ import { archiveService, paymentResponse, type ServiceName, type userErasure, vo
 import { eraseEvents, exportEvents } from '@ordermill/event-store-core/operations';
 import { DomainError, isError } from '@ordermill/kernel';
 import { exportOrders, orderData } from '@ordermill/order-core/operations';
-import { paymentData, withRefundNotes } from '@ordermill/payment-core/operations';
+import { eraseTypedReferences, paymentData, withRefundNotes } from '@ordermill/payment-core/operations';
 import type { PersonalData } from '@ordermill/service-kit';
 import { grantedVouchersSql, voucherData } from '@ordermill/voucher-core/operations';
 import { v5, v7 } from 'uuid';
@@ -83,6 +83,8 @@ export const eraseUser = async (userId: string, actor: string, all: Sources): Pr
   const voucherIds = ids.filter((id) => granted.has(id));
   const orderIds = ids.filter((id) => !granted.has(id));
   const pseudonym = await begin(archive, userId, actor);
+  for (let from = 0; from < orderIds.length; from += ordersAtOnce)
+    await eraseTypedReferences(databaseOf(databases, 'payment'), orderIds.slice(from, from + ordersAtOnce));
   // The service that owns the subjects comes last, so that the next call still finds all of them after an interruption.
   const eraseSubjects = async (subjects: readonly string[], owner: ViewOwner): Promise<void> => {
     const isLast = ({ service }: ServiceDatabase): number => Number(service === owner);

@@ -16,11 +16,12 @@ import {
 } from './payment.js';
 import { type Cancellation, refundCancelled, refundOnRequest, type RefundRequest } from './refunds/new-refunds.js';
 import { recordAnswer, type RefundAnswer } from './refunds/sending.js';
+import type { TypedReference } from './typed-references.js';
 
 export type PaymentCommand = { readonly at: string } & (
   | { readonly type: 'request'; readonly charge: Charge; readonly terms: PaymentTerms }
   | ({ readonly type: 'attempt'; readonly attemptId: string; readonly card: CardSummary; readonly actor: string } & AtProvider)
-  | ({ readonly type: 'receive'; readonly actor: string } & Receipt)
+  | ({ readonly type: 'receive'; readonly actor: string } & Receipt & TypedReference)
   | ({ readonly type: 'settle' } & Settlement)
   | ({ readonly type: 'cancel'; readonly charge: Charge } & Cancellation)
   | { readonly type: 'expire' }

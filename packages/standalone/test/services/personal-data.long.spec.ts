@@ -352,7 +352,7 @@ describe("Personal data in a merchant's shop", () => {
       ({ ok }) => ok,
     );
     await post(`/api/payments/${id}/checkout`, { returnUrl: `${url}/thanks?name=Zoelie` }, key);
-    await post(`/api/payments/${id}/confirm`, { reference: 'transfer 17' });
+    await post(`/api/payments/${id}/confirm`, { reference: 'From Zoelie' });
     await post(`/api/payments/${id}/refunds`, { amount: 1, note: 'For "Zoelie"' });
     await query('payment', `insert into refund_notes values ('${id}', 'discarded', 'Not for Zoelie', 'admin')`);
     expect(await get(`/api/ops/users/${userId}`)).to.nested.include({
@@ -412,7 +412,7 @@ describe("Personal data in a merchant's shop", () => {
     expect(await until(erase, (answer) => !answer.includes('Try again'))).to.equal('{"orders":1}');
     const rows = await dump();
     expect(rows.filter((row) => /zoelie/i.test(row))).to.deep.equal([]);
-    expect(rows.join()).to.include('transfer 17');
+    expect(rows.join()).to.match(/received elsewhere: erased [0-9a-f]{8}/);
     expect(orderResponse.parse(await post('/api/orders', order, key))).to.include({ id, customer: null, reference: null });
 
     const view = await query('order', 'select * from orders');

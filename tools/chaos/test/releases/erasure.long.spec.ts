@@ -1,9 +1,9 @@
 import { previousRelease } from './dumps.js';
-import { erasureAfter } from './erasure.js';
+import { erasureAfter, erasureOfReferences } from './erasure.js';
 import { itUpdates, useServers } from './support.js';
 
 describe('Erasure after an update', () => {
   useServers();
 
-  itUpdates([erasureAfter(previousRelease)]);
+  itUpdates([erasureAfter(previousRelease), erasureOfReferences]);
 });

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { serviceNames } from '@ordermill/contracts';
+import { paymentResponse, serviceNames } from '@ordermill/contracts';
 import { eventually, repository, unpackRelease } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { releasesSince, type ServerUrls } from './dumps.js';
@@ -38,6 +38,52 @@ export const erasureAfter = (release: string): Update => ({
     expect(await findPersonalData(servers)).to.deep.equal([]);
   },
 });
+
+/** One customer is erased by 0.11.0, which kept the references that admins typed, and another by this version. */
+export const erasureOfReferences: Update = {
+  title: 'removes typed references, also from orders that were erased before, and records no transfer twice',
+  run: async (servers) => {
+    const env = { DATABASE_URL: servers.databaseUrl, PAYMENT_POLICY: 'credit-limit' };
+    const old = await startShop(unpackRelease('0.11.0'), env);
+    const paths = [await recordTransfers(old, 'first'), await recordTransfers(old, 'second')];
+    await erase(servers, old, 'first');
+    await old.end('SIGTERM');
+
+    const shop = await startShop(repository, env);
+    await erase(servers, shop, 'second');
+    await eventually(async () => expect(await findPersonalData(servers)).to.deep.equal([]));
+    for (const path of paths) {
+      const { body } = await shop.call(path);
+      const { attempts, refunds } = paymentResponse.parse(body);
+      const references = [attempts[1]?.receipt, attempts[2]?.receipt, refunds[0]?.surplus?.reference];
+      expect(new Set(references.filter((reference) => reference?.startsWith('erased '))).size).to.equal(3);
+      expect((await shop.call(`${path}/confirm`, { reference: 'zoelie  "MÜLLER" 2' })).body).to.deep.equal(body);
+      expect((await shop.call(`${path}/surplus`, { reference: 'Zoelie 3', amount: 5 })).body).to.deep.equal(body);
+      expect(await shop.call(`${path}/surplus`, { reference: 'Zoelie "Müller" 2', amount: 5 })).to.include({ status: 409 });
+    }
+    expect(await findPersonalData(servers)).to.deep.equal([]);
+  },
+};
+
+/** Types every kind of reference for a new order on credit. Resolves with the path of its payment. */
+const recordTransfers = async (shop: Shop, customerId: string): Promise<string> => {
+  const id = await shop.place({ customer: { id: customerId } });
+  await untilStatus(shop, `/api/orders/${id}`, 'delivered');
+  const path = `/api/payments/${id}`;
+  const post = async (action: string, body: object): Promise<unknown> => {
+    const answer = await shop.call(`${path}/${action}`, body, randomUUID());
+    expect(answer.status, JSON.stringify(answer.body)).to.be.below(300);
+    return answer.body;
+  };
+  const recordSurplus = async (reference: string): Promise<string | undefined> =>
+    paymentResponse.parse(await post('surplus', { reference, amount: 5 })).refunds.at(-1)?.id;
+  await post('confirm', { reference: 'Zoelie "Müller" 1' });
+  await post('confirm/withdraw', {});
+  await post('confirm', { reference: 'Zoelie "Müller" 2' });
+  await post(`refunds/${await recordSurplus('Zoelie 3')}/confirm`, { reference: 'Zoelie 4' });
+  await post(`surplus/${await recordSurplus('Zoelie 5')}/withdraw`, {});
+  return path;
+};
 
 /** The rows of all tables that have personal data, each after the name of its table. */
 export const findPersonalData = async (servers: ServerUrls): Promise<readonly string[]> => {

@@ -3,6 +3,9 @@ import { z } from 'zod';
 
 const code = notPersonal(z.string());
 
+/** No rule erases it, because `eraseTypedReferences` replaces it with a hash if a person has typed it. */
+const reference = code;
+
 const debt = z.object({ orderId: code, amount: code, currency: code });
 const credit = debt.extend({ carriedOver: z.array(debt.extend({ refundIds: z.array(code) })).exactOptional() });
 
@@ -33,18 +36,18 @@ export const internalEventData: Readonly<Record<string, z.ZodType>> = {
   'payment.checkout-closed': z.object({ checkoutId: code, reason: code, failure }),
   'payment.surplus-received': z.object({
     attemptId: code,
-    reference: code,
+    reference,
     amount: code,
     currency: code,
     manual: z.literal(true).exactOptional(),
     provider,
   }),
-  'payment.surplus-withdrawn': z.object({ refundId: code, reference: code, amount: code, currency: code }),
+  'payment.surplus-withdrawn': z.object({ refundId: code, reference, amount: code, currency: code }),
   'payment.refund-requested': z.object({
     refundId: code,
     amount: code,
     reason: code,
-    surplus: z.object({ reference: code, currency: code }).exactOptional(),
+    surplus: z.object({ reference, currency: code }).exactOptional(),
     manual: z.literal(true).exactOptional(),
     ofRepayment: z.literal(true).exactOptional(),
     number: z.int().exactOptional(),
@@ -62,7 +65,7 @@ export const internalEventData: Readonly<Record<string, z.ZodType>> = {
     repeats: code.exactOptional(),
     discarded: z.literal(true).exactOptional(),
   }),
-  'payment.refund-paid-elsewhere': z.object({ refundId: code, reference: personal(z.string(), { onlyHere: true }) }),
+  'payment.refund-paid-elsewhere': z.object({ refundId: code, reference }),
   'payment.refund-claimed': z.object({
     reason: code,
     number: z.int(),

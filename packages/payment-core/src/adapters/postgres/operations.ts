@@ -3,6 +3,7 @@ import type { OperatedDatabase } from '@ordermill/service-kit';
 import { hasTable } from '../legacy/older-databases.js';
 
 export { listOpenCases } from '../legacy/older-databases.js';
+export { eraseTypedReferences } from './erase-references.js';
 export { failureCategory, internalEventData } from './internal-events.js';
 export { readOpenCases } from './open-cases.js';
 export { gatewayIdSql, paymentData, withRefundNotes } from './personal-data.js';

@@ -1,15 +1,13 @@
 import type { Refund } from '@ordermill/contracts';
 import type { OperatedDatabase, PersonalData } from '@ordermill/service-kit';
 import { hasTable } from '../legacy/older-databases.js';
+import { isOwnAnswer } from './erase-references.js';
 import { hasOpenCase } from './open-cases.js';
 
 /** SQL: the gateway's id of the charge that paid a row of `payments`. Only the log has it. */
 export const gatewayIdSql = `(
   select data ->> 'reference' from eventing.event_log
   where stream = 'payment-' || payments.order_id and type = 'payment.confirmed' and data ->> 'attemptId' is not null limit 1)`;
-
-/** SQL. In a shared database, the id of a stored response begins with its service and a space. */
-const isOwnAnswer = `split_part(id, ' ', 1) in (id, 'payment')`;
 
 export const paymentData: PersonalData = {
   rows: `select *, ${gatewayIdSql} as gateway_id from payments where user_id = $1 order by created_at`,

@@ -4,6 +4,7 @@ import type { Receipt } from '../../domain/collecting/receipts.js';
 import { decideCredit } from '../../domain/credit.js';
 import { decide } from '../../domain/decide.js';
 import { leftOf, type Payment, type PaymentState, type StoredPayment } from '../../domain/payment.js';
+import { anonymizeReference } from '../../domain/typed-references.js';
 import { inOwnTransaction } from '../legacy/released-ports.js';
 import type { CreditRepository, PaymentRepository } from '../ports/repositories.js';
 import { commitWhenPayable } from './commit-when-payable.js';
@@ -35,22 +36,23 @@ export class ConfirmPayment {
     // The page may be paid although its webhook has not come. That payment is committed even if this request is then refused.
     await inOwnTransaction(this.payments, orderId, () => this.payOnPage.follow(orderId));
 
-    const receipt = { reference, amount, late, again, actor: confirmedBy };
+    const anonymousReference = await anonymizeReference(orderId, reference);
+    const receipt = { reference, anonymousReference, amount, late, again, actor: confirmedBy };
     const receive = (payment: StoredPayment, at: string) => decide({ type: 'receive', ...receipt, at }, payment);
     return commitWhenPayable(this.payments, this.clock, orderId, receive, {
-      also: (payment) => this.freeCredit(orderId, reference, payment),
+      also: (payment) => this.freeCredit(orderId, payment),
     });
   }
 
   /** Runs in the transaction that records the money. For an order that was not on credit, the decision changes nothing. */
-  private async freeCredit(orderId: string, reference: string, payment: PaymentState): Promise<void> {
+  private async freeCredit(orderId: string, payment: PaymentState): Promise<void> {
     if (!payment) return;
     const { userId, currency } = payment;
     // The waived part of the invoice is no longer owed either, so it is freed together with what was paid.
     const amount = formatMoney(leftOf({ ...payment, waived: null }));
     const at = this.clock.now().toISOString();
-    // Credit is freed as it is for a refund, so the reference takes the place of the refund's id.
-    const command = { type: 'free', orderId, refundId: reference, amount, currency, at } as const;
+    // Credit is freed as it is for a refund, and a debt is paid by one receipt, so a constant serves as the refund's id.
+    const command = { type: 'free', orderId, refundId: 'receipt', amount, currency, at } as const;
     await this.credits.change(userId, (credit) => decideCredit(command, credit));
   }
 }

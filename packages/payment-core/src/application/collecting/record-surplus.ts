@@ -1,7 +1,8 @@
 import { maximumAmount } from '@ordermill/contracts';
 import { type Clock, invalidField } from '@ordermill/kernel';
-import { plainReference, recordSurplus, withdrawSurplus } from '../../domain/collecting/surplus.js';
+import { recordSurplus, withdrawSurplus } from '../../domain/collecting/surplus.js';
 import type { StoredPayment } from '../../domain/payment.js';
+import { anonymizeReference } from '../../domain/typed-references.js';
 import { type AdminRequest, changeAsAdmin } from '../change-as-admin.js';
 import type { RefundIds } from '../ports/refunds.js';
 import type { PaymentRepository } from '../ports/repositories.js';
@@ -20,10 +21,7 @@ export class RecordSurplus {
     if (Number(amount) > Number(maximumAmount)) throw invalidField('amount', `must be at most ${maximumAmount}`);
     // Without a key, `create` returns a new id. A repeat is recognised by its reference, not by this id.
     const refundId = this.ids.create(orderId, undefined);
-    // With a key, `create` always returns the same id, so it serves as a hash of the reference. `recordSurplus` stores this text instead of
-    // the reference only if the customer was erased. It is built for every order, because the payment is not loaded yet.
-    const referenceHash = this.ids.create(orderId, `surplus ${plainReference(reference)}`).slice(0, 8);
-    const anonymousReference = `erased ${referenceHash}`;
+    const anonymousReference = await anonymizeReference(orderId, reference);
     return changeAsAdmin(this.payments, this.clock, input, (payment, metadata) =>
       recordSurplus(payment, { refundId, reference, anonymousReference, amount }, metadata),
     );

@@ -2,6 +2,7 @@ import type { Clock } from '@ordermill/kernel';
 import type { StoredPayment } from '../../domain/payment.js';
 import { confirmRefund, discardRefund, retryRefund } from '../../domain/refunds/stopped-refunds.js';
 import { getRefund, getStoredRefund, isOfManualSurplus } from '../../domain/refunds/stored-refunds.js';
+import { anonymizeReference } from '../../domain/typed-references.js';
 import { type AdminRequest, changeAsAdmin } from '../change-as-admin.js';
 import { inOwnTransaction } from '../legacy/released-ports.js';
 import type { PaymentRepository } from '../ports/repositories.js';
@@ -30,8 +31,9 @@ export class ResolveStoppedRefund {
   /** `reference` identifies the money that was returned outside the gateway. */
   async confirm(input: StoppedRefundInput & { readonly reference: string }): Promise<RefundPaymentResult> {
     await this.askGateway(input);
+    const anonymousReference = await anonymizeReference(input.orderId, input.reference);
     const stored = await changeAsAdmin(this.payments, this.clock, input, (payment, metadata) =>
-      confirmRefund(payment, input, metadata),
+      confirmRefund(payment, { ...input, anonymousReference }, metadata),
     );
     return { payment: stored, refund: getStoredRefund(stored, input.refundId) };
   }

@@ -1,11 +1,12 @@
-import { isPseudonym, type PaymentAttempt } from '@ordermill/contracts';
+import type { PaymentAttempt } from '@ordermill/contracts';
 import { formatMoney, invalidField, parseMoney } from '@ordermill/kernel';
 import { repayableOf } from '../disputes/repayment.js';
 import type { EventMetadata, PaymentEvent, PaymentEventOf } from '../events.js';
 import { conflict, inMinorUnits, isFree, isOnCredit, leftOf, type StoredPayment } from '../payment.js';
 import { refundRest } from '../refunds/new-refunds.js';
+import { isSameReference, referenceToStore, type TypedReference } from '../typed-references.js';
 import { expectPayable } from './attempts.js';
-import { expectNoSurplus, plainReference, receiptOf, referenceUsed } from './surplus.js';
+import { expectNoSurplus, receiptOf, referenceUsed } from './surplus.js';
 import { withWithdrawalEnded } from './withdrawal.js';
 
 /** Money that was received outside the gateway. */
@@ -26,20 +27,18 @@ export interface Receipt {
  */
 export const receiveMoney = (
   payment: StoredPayment,
-  { reference, amount: arrived, late = false, again = false }: Receipt,
+  { amount: arrived, late = false, again = false, ...typed }: Receipt & TypedReference,
   metadata: EventMetadata,
 ): readonly PaymentEvent[] => {
   const { orderId, userId, amount, currency, status } = payment;
-  // The event needs a reference, but an erased order may get no new text.
-  const storedReference = isPseudonym(userId) && mayFollowErasure(payment, late) ? 'erased' : reference;
+  const storedReference = referenceToStore(payment, typed);
   const known = receiptOf(payment);
-  const isRepeat = known && [storedReference, reference].map(plainReference).includes(plainReference(known.reference));
-  if (isRepeat) {
+  if (known && isSameReference(known.reference, typed)) {
     if (differsFrom(payment, arrived, known.amount)) throw referenceUsed(known);
     return [];
   }
-  if (!again) expectNotWithdrawn(payment, reference);
-  expectNoSurplus(payment, reference);
+  if (!again) expectNotWithdrawn(payment, typed);
+  expectNoSurplus(payment, typed);
   const decision = { policy: 'elsewhere', reason: `${receiptPrefix}${storedReference}`, seed: null };
   const received = { userId, amount, currency, decision, attemptId: null, reference: storedReference };
 
@@ -71,15 +70,8 @@ export const receiveMoney = (
   return [confirmed, ...refundRest(withReceipt, { refundId: orderId, reason: 'order_cancelled' }, metadata)];
 };
 
-/**
- * A customer cannot be erased while a payment is open, so money can follow an erasure in only three ways: late for a cancelled order, after a
- * withdrawn payment, or as the repayment of a provider's charge (`payment.reference`) after a lost dispute.
- */
-const mayFollowErasure = (payment: StoredPayment, late: boolean): boolean =>
-  late || Boolean(payment.withdrawal) || payment.reference !== null;
-
 /** Stored attempts have their receipt only behind this text in `reason`, so it must never change. */
-const receiptPrefix = 'received elsewhere: ';
+export const receiptPrefix = 'received elsewhere: ';
 
 /** The reference that `receiveMoney` recorded with an attempt, or null for any other attempt. */
 export const receiptOfAttempt = ({ reason }: PaymentAttempt): string | null =>
@@ -88,8 +80,8 @@ export const receiptOfAttempt = ({ reason }: PaymentAttempt): string | null =>
 const differsFrom = (payment: StoredPayment, arrived: Receipt['amount'], expected: string): boolean =>
   arrived !== undefined && parseMoney(arrived, payment.currency).minor !== inMinorUnits(payment, expected);
 
-const expectNotWithdrawn = ({ withdrawnReceipts = [] }: StoredPayment, reference: string): void => {
-  if (withdrawnReceipts.map(plainReference).includes(plainReference(reference)))
+const expectNotWithdrawn = ({ withdrawnReceipts = [] }: StoredPayment, typed: TypedReference): void => {
+  if (withdrawnReceipts.some((reference) => isSameReference(reference, typed)))
     throw conflict(
       'reference_used',
       'An admin has withdrawn the payment with this reference, so only an admin can record it again.',

@@ -1,30 +1,27 @@
 // Money that arrived outside the gateway and was not due: a second, late or wrong transfer. It never pays the order, and an admin returns it.
-import { isPseudonym } from '@ordermill/contracts';
 import { DomainError, formatMoney, invalidField, parseMoney } from '@ordermill/kernel';
 import type { EventMetadata, PaymentEvent } from '../events.js';
 import { type Capture, capturesOf, conflict, type StoredPayment } from '../payment.js';
 import { allows, type Refund } from '../refunds/refund.js';
 import { notStopped } from '../refunds/stopped-refunds.js';
 import { getRefund, isOfManualSurplus, refundsOf } from '../refunds/stored-refunds.js';
+import { isSameReference, plainReference, referenceToStore, type TypedReference } from '../typed-references.js';
 
-export interface Surplus {
+export interface Surplus extends TypedReference {
   readonly refundId: string;
-  readonly reference: string;
-  /** Stands for the reference on an erased order, which takes no text. The same reference always has the same one. */
-  readonly anonymousReference: string;
   readonly amount: string | number;
 }
 
 /** Records the money once per reference, and opens its refund. Throws DomainError if the reference stands for another amount. */
 export const recordSurplus = (payment: StoredPayment, surplus: Surplus, metadata: EventMetadata): readonly PaymentEvent[] => {
   const { currency } = payment;
-  const { refundId, anonymousReference } = surplus;
+  const { refundId } = surplus;
   if (plainReference(surplus.reference) === '') throw invalidField('reference', 'must not be empty');
   const amount = formatMoney(parseMoney(surplus.amount, currency));
-  const known = findMoney(allMoneyOf(payment), surplus.reference) ?? findMoney(manualSurplusesOf(payment), anonymousReference);
+  const known = findMoney(allMoneyOf(payment), surplus);
   if (known?.amount === amount && known.currency === currency) return [];
   if (known) throw referenceUsed(known);
-  const reference = isPseudonym(payment.userId) ? anonymousReference : surplus.reference;
+  const reference = referenceToStore(payment, surplus);
   return [
     { type: 'payment.surplus-received', ...metadata, data: { attemptId: refundId, reference, amount, currency, manual: true } },
     {
@@ -54,26 +51,16 @@ export const withdrawSurplus = (payment: StoredPayment, typedId: string, metadat
 };
 
 /** Throws DomainError if money with this reference is recorded as a surplus, so that it cannot also pay the order. */
-export const expectNoSurplus = (payment: StoredPayment, reference: string): void => {
-  if (findMoney(manualSurplusesOf(payment), reference))
+export const expectNoSurplus = (payment: StoredPayment, typed: TypedReference): void => {
+  if (findMoney(manualSurplusesOf(payment), typed))
     throw conflict(
       'reference_used',
       'This reference is recorded as a surplus. If that money pays the order, withdraw the surplus first.',
     );
 };
 
-/** A reference without what differs when people type or paste it: letter case, spacing, kinds of dashes and invisible characters. */
-export const plainReference = (reference: string): string =>
-  reference
-    .normalize('NFKC')
-    .replaceAll(/\p{Cf}/gu, '')
-    .replaceAll(/\p{Dash}/gu, '-')
-    .replaceAll(/\s+/gu, ' ')
-    .trim()
-    .toLowerCase();
-
-const findMoney = (all: readonly Capture[], reference: string): Capture | undefined =>
-  all.find((money) => plainReference(money.reference) === plainReference(reference));
+const findMoney = (all: readonly Capture[], typed: TypedReference): Capture | undefined =>
+  all.find(({ reference }) => isSameReference(reference, typed));
 
 /** The money that an admin has recorded for the order. A repayment follows only a provider's charge, so there is never more than one. */
 export const receiptOf = (payment: StoredPayment): Capture | undefined => {

@@ -1,8 +1,8 @@
 // What an admin can do with a refund that has stopped.
-import { isPseudonym } from '@ordermill/contracts';
 import type { DomainError } from '@ordermill/kernel';
 import type { EventMetadata, PaymentEvent } from '../events.js';
 import { conflict, isDisputed, lostDisputesOf, type StoredPayment } from '../payment.js';
+import { referenceToStore, type TypedReference } from '../typed-references.js';
 import { refundPaid, refundResized, refundStopped } from './refund-events.js';
 import { allows, hasRequest, isPaid, type Refund } from './refund.js';
 import { isMandatory, withReversal } from './reversal.js';
@@ -24,7 +24,7 @@ export const retryRefund = (payment: StoredPayment, refundId: string, metadata: 
 /** Records that a stopped refund was paid outside the gateway. Throws DomainError if the gateway or a dispute may return the money too. */
 export const confirmRefund = (
   payment: StoredPayment,
-  { refundId, reference }: { readonly refundId: string; readonly reference: string },
+  { refundId, ...typed }: TypedReference & { readonly refundId: string },
   metadata: EventMetadata,
 ): readonly PaymentEvent[] => {
   const refund = getRefund(payment, refundId);
@@ -35,8 +35,7 @@ export const confirmRefund = (
       'payment_disputed',
       'The payment is disputed, so the bank may return this money. Wait until the dispute ends.',
     );
-  // The event needs a reference, but an erased order may get no new text.
-  const data = { refundId: refund.id, reference: isPseudonym(payment.userId) ? 'erased' : reference };
+  const data = { refundId: refund.id, reference: referenceToStore(payment, typed) };
   const paidElsewhere: PaymentEvent = { type: 'payment.refund-paid-elsewhere', ...metadata, data };
   return withReversal(payment, [paidElsewhere, refundPaid(payment, refund, metadata)], refund.reason, metadata);
 };

@@ -3,6 +3,7 @@ import { Replays1764000400001 } from './1764000400001-replays.js';
 import { Receipts1764000400002 } from './1764000400002-receipts.js';
 import { AppendedEvents1764000400003 } from './1764000400003-appended-events.js';
 import { HandledMessages1764000400004 } from './1764000400004-handled-messages.js';
+import { ErasedReferences1764000400005 } from './1764000400005-erased-references.js';
 
 export const migrations = [
   Archive1764000400000,
@@ -10,4 +11,5 @@ export const migrations = [
   Receipts1764000400002,
   AppendedEvents1764000400003,
   HandledMessages1764000400004,
+  ErasedReferences1764000400005,
 ];

@@ -9,6 +9,7 @@ import { NoSearchIndexes1764000100008 } from './1764000100008-no-search-indexes.
 import { BillingAddress1764000100009 } from './1764000100009-billing-address.js';
 import { RewrittenKeys1764000100010 } from './1764000100010-rewritten-keys.js';
 import { BillingAndVoucherKeys1764000100011 } from './1764000100011-billing-and-voucher-keys.js';
+import { ErasedReferences1764000100012 } from './1764000100012-erased-references.js';
 
 export const migrations = [
   Orders1764000100000,
@@ -23,4 +24,5 @@ export const migrations = [
   BillingAddress1764000100009,
   RewrittenKeys1764000100010,
   BillingAndVoucherKeys1764000100011,
+  ErasedReferences1764000100012,
 ];

@@ -8,6 +8,8 @@ import { Withdrawals1764000200006 } from './1764000200006-withdrawals.js';
 import { EarlierPayments1764000200007 } from './1764000200007-earlier-payments.js';
 import { SlowPayments1764000200010 } from './1764000200010-slow-payments.js';
 import { Imbalances1764000200008 } from './1764000200008-imbalances.js';
+import { GatewayMode1764000200011 } from './1764000200011-gateway-mode.js';
+import { ErasedReferences1764000200012 } from './1764000200012-erased-references.js';
 
 export const migrations = [
   Payments1764000200000,
@@ -20,4 +22,6 @@ export const migrations = [
   EarlierPayments1764000200007,
   SlowPayments1764000200010,
   Imbalances1764000200008,
+  GatewayMode1764000200011,
+  ErasedReferences1764000200012,
 ];
