@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { currencyDecimals } from '@ordermill/kernel';
-import { millisecondsSetting, shopSettings } from '@ordermill/service-kit';
+import { isLoopback, millisecondsSetting, shopSettings } from '@ordermill/service-kit';
 import { z } from 'zod';
 import { defaultTimeoutMs } from './adapters/gateways/checks/checked-gateway.js';
 import { keyModes, modeOfKey } from './adapters/gateways/key-mode.js';
@@ -105,11 +105,14 @@ export const paymentSettings = z
     message: 'must begin with https:// while NODE_ENV is production',
   })
   // Development policies approve unpaid orders, and the simulated gateway accepts test cards.
-  .superRefine(({ NODE_ENV, STRIPE_SECRET_KEY, PAYMENT_POLICY, PAYMENT_GATEWAY }, context) => {
+  .superRefine(({ NODE_ENV, STRIPE_SECRET_KEY, PAYMENT_POLICY, PAYMENT_GATEWAY, PUBLIC_URL = '' }, context) => {
     const isProduction = NODE_ENV === 'production';
     if (!isProduction && modeOfKey(STRIPE_SECRET_KEY) !== 'live') return;
     const reason = isProduction ? 'while NODE_ENV is production' : 'while STRIPE_SECRET_KEY is a live key';
     const refuse = (name: string, message: string): void => context.addIssue({ code: 'custom', path: [name], message });
+    // Such a shop has real customers, so it needs the other checks of production too.
+    if (!isProduction && URL.canParse(PUBLIC_URL) && !isLoopback(new URL(PUBLIC_URL).host))
+      refuse('NODE_ENV', `must be production ${reason} and PUBLIC_URL is not local`);
     if (isForDevelopment(PAYMENT_POLICY)) refuse('PAYMENT_POLICY', `must be ${productionPolicies.join(' or ')} ${reason}`);
     if (PAYMENT_GATEWAY === 'simulated')
       refuse(

@@ -36,6 +36,17 @@ describe('Settings of the payment service', () => {
     expect(invalidIn({ ...always, STRIPE_SECRET_KEY: 'sk_test_live_1' })).to.deep.equal([]);
   });
 
+  it('require production for a live key at a public address', () => {
+    const live = { PAYMENT_GATEWAY: 'stripe', STRIPE_SECRET_KEY: 'sk_live_1', PUBLIC_URL: 'https://shop.example' };
+    expect(invalidIn(live)).to.deep.equal(['NODE_ENV']);
+    for (const change of [
+      { NODE_ENV: 'production' },
+      { PUBLIC_URL: 'http://localhost:8000' },
+      { STRIPE_SECRET_KEY: 'sk_test_1' },
+    ])
+      expect(invalidIn({ ...live, ...change })).to.deep.equal([]);
+  });
+
   it('have a credit limit with a currency', () => {
     const { policy } = paymentSettings.parse({ PAYMENT_POLICY: 'credit-limit' }).payment;
     expect(policy).to.deep.equal({ amount: '1000.00', currency: 'EUR' });
