@@ -30,26 +30,30 @@ const risks = [
   },
 ] as const;
 
-const unsetInProduction = (env: Environment): readonly (typeof risks)[number][] =>
-  env['NODE_ENV'] === 'production' ? risks.filter(({ setting }) => !env[setting]?.trim()) : [];
+const unsetInProduction = (env: Environment, service?: string): readonly (typeof risks)[number][] =>
+  env['NODE_ENV'] === 'production'
+    ? risks.filter((risk) => !env[risk.setting]?.trim() && (service === undefined || risk.service === service))
+    : [];
 
 /** For `checkEnvironment`: in production, a program must set each rule of the shop that one of its services enforces. */
 export const requiredShopSettings = (services: readonly { readonly name: string }[]): z.ZodType =>
   z.record(z.string(), z.string()).superRefine((env, context) => {
-    for (const { setting, service, risk, safe } of unsetInProduction(env)) {
-      if (!services.some(({ name }) => name === service)) continue;
+    for (const { setting, risk, safe } of services.flatMap(({ name }) => unsetInProduction(env, name))) {
       const demo = shopSettings.shape[setting].parse(undefined);
       const message = `must be set while NODE_ENV is production: set it to ${safe}, or to ${demo} if you accept that ${risk}`;
       context.addIssue({ code: 'custom', path: [setting], message });
     }
   });
 
-/** In production, `warnings` has each setting that is unset. The services refuse to start then, but the gateway has its own environment. */
-export const readShopSettings = (env: Environment): ShopSettings => {
+/**
+ * In production, `warnings` has each setting that is unset; with `service`, only those that this service enforces. They are for the programs
+ * that only tell the portal these rules, and so still start.
+ */
+export const readShopSettings = (env: Environment, service?: string): ShopSettings => {
   const values = readEnvironment(env, shopSettings);
-  const warnings = unsetInProduction(env).map(({ setting, service }) => ({
+  const warnings = unsetInProduction(env, service).map(({ setting, service: enforcer }) => ({
     setting,
-    message: `${setting} is not set for every program, so the portal may offer what the shop refuses. Set it as for the ${service} service.`,
+    message: `${setting} is not set for every program, so the portal may offer what the shop refuses. Set it as for the ${enforcer} service.`,
   }));
   return {
     orderPlacement: values.ORDER_PLACEMENT,
