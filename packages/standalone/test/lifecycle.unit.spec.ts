@@ -41,7 +41,7 @@ describe('lifecycle, with messages in any order and any number of times', () => 
     ],
     'a paid order at the threshold earns none': [
       ['100.00', 'test'],
-      { order: 'delivered', cancelReason: null, payment: 'confirmed', refunds: 0, voucher: undefined },
+      { order: 'delivered', cancelReason: null, payment: 'confirmed', refunds: 0, voucher: 'unlocked' },
     ],
     'a declined order is cancelled': [
       ['207.00', 'xxx'],

@@ -10,7 +10,8 @@ interface Delivery {
   readonly event: CloudEvent<never>;
 }
 
-type Fake = readonly [port: unknown, fake: object];
+/** Ports are matched by name, because the cores do not export all of them. */
+type Fake = readonly [port: { readonly name: string }, fake: object];
 
 /** The three cores on streams in memory. The test chooses the order in which messages are delivered. */
 export class InMemorySystem {
@@ -72,6 +73,7 @@ export class InMemorySystem {
     this.compose(vouchers.voucherModule, env, [
       [vouchers.VoucherRepository, this.vouchers],
       [vouchers.RedemptionRepository, this.redemptions],
+      [{ name: 'TermsRepository' }, { read: () => Promise.resolve({ rule: undefined, reductions: [] }) }],
       [vouchers.VoucherQueries, queries],
       [vouchers.KnownOrders, { add: () => Promise.resolve() }],
     ]);
@@ -100,7 +102,8 @@ export class InMemorySystem {
   }
 
   private compose<Settings>(module: ServiceModule<Settings>, env: Record<string, string>, fakes: readonly Fake[]) {
-    const wire = (wiring: Wiring, settings: Settings): void => module.wire(withFakes(wiring, new Map(fakes)), settings);
+    const byName = new Map(fakes.map(([{ name }, fake]) => [name, fake]));
+    const wire = (wiring: Wiring, settings: Settings): void => module.wire(withFakes(wiring, byName), settings);
     const nothing = { database: {} } as PostgresUnitOfWork;
     const get = wireService({ wire }, module.settings.parse(env), nothing, {} as EventBus);
     let hasStarted = false;
@@ -120,12 +123,12 @@ export class InMemorySystem {
 }
 
 /** Binds fakes in place of the adapters that need a database. */
-const withFakes = (wiring: Wiring, fakes: ReadonlyMap<unknown, object>): Wiring => ({
+const withFakes = (wiring: Wiring, fakes: ReadonlyMap<string, object>): Wiring => ({
   ...wiring,
   use: (type, ...tokens) =>
-    fakes.has(type) ? wiring.value(type as never, fakes.get(type) as never) : wiring.use(type, ...tokens),
+    fakes.has(type.name) ? wiring.value(type as never, fakes.get(type.name) as never) : wiring.use(type, ...tokens),
   provide: (port, adapter, ...tokens) =>
-    fakes.has(port) ? wiring.value(port, fakes.get(port) as never) : wiring.provide(port, adapter, ...tokens),
+    fakes.has(port.name) ? wiring.value(port, fakes.get(port.name) as never) : wiring.provide(port, adapter, ...tokens),
 });
 
 const cloudEvent = (
