@@ -15,11 +15,15 @@ export interface Exposure {
 /**
  * A privilege counts only if a role can use it: that role needs the right to use the schema, and is neither the current one nor the
  * owner of the tables. PostgreSQL counts superusers as members of the owner. Reads only the catalog, which needs no rights.
+ * The lists of migrations count too, because a role that empties one keeps the shop from starting. In a shared database they are named
+ * `ordermill_migrations…`, so a table `migrations` there is the host application's.
  */
 const exposureQuery = `
   with tables as (
     select pg_class.oid, relname, relowner, relacl, relnamespace, nspname from pg_class join pg_namespace on pg_namespace.oid = relnamespace
-    where relkind = 'r' and (nspname = current_schema() and relname = any($1) or nspname = 'eventing' and relname = 'event_log')),
+    where relkind = 'r' and (nspname = 'eventing' and relname = 'event_log'
+      or nspname = current_schema() and (relname = any($1) or relname ~ '^ordermill_(migrations|origin$)')
+        and (relname <> 'migrations' or to_regclass('ordermill_migrations') is null))),
   shop as (
     select coalesce((select relowner from tables where nspname = 'eventing'), (select oid from pg_roles where rolname = current_user)) as owner,
            (select oid from pg_namespace where nspname = current_schema()) as namespace),
@@ -55,7 +59,7 @@ const findExposure = async (
 
 /** For an existing shop. Undefined if no roles but the `allowed` ones can use the tables of the built-in services, or would get new tables. */
 export const readExposure = (database: Queries, allowed: readonly string[]): Promise<Exposure | undefined> =>
-  findExposure(database, Object.values(builtInTables).flat(), allowed);
+  findExposure(database, [...Object.values(builtInTables).flat(), 'migrations'], allowed);
 
 /** Throws `OtherShop` at a first start, if other roles would get the new tables. A shop that already runs is never stopped for this. */
 export const refuseExposedSchema = async (database: Database, env: Environment): Promise<void> => {

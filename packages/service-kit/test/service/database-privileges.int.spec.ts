@@ -55,13 +55,14 @@ for (const layout of ['shared', 'separate'])
       expect(await start({ DATABASE_ALLOWED_ROLES: anon })).to.contain('DATABASE_ALLOWED_ROLES=public');
       expect(await start({ DATABASE_ALLOWED_ROLES: `public, ${anon}` })).to.equal('started');
       expect(await start()).to.equal('started');
-      await run('create table orders (); create table of_the_host ()');
+      await run('create table orders (); create table of_the_host (); create table if not exists migrations ()');
       expect(await exposure(anon, 'public')).to.equal(undefined);
       const found = await exposure();
       expect(found?.roles).to.have.members([anon, 'public']);
       await run(found?.revokes ?? '');
       expect(await exposure()).to.equal(undefined);
-      const mayRead = `select has_table_privilege($1, 'orders', 'select') as shop, has_table_privilege($1, 'of_the_host', 'select') as host`;
-      expect((await run(mayRead, [anon])).rows).to.deep.equal([{ shop: false, host: true }]);
+      const readable = `select tablename from pg_tables where schemaname = 'public' and has_table_privilege($1, format('%I.%I', schemaname, tablename), 'select')`;
+      const ofHost = layout === 'shared' ? ['of_the_host', 'migrations'] : ['of_the_host'];
+      expect((await run(readable, [anon])).rows).to.have.deep.members(ofHost.map((tablename) => ({ tablename })));
     });
   });
