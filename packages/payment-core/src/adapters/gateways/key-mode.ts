@@ -22,11 +22,12 @@ export const rememberKeyMode = async (database: Database, mode: KeyMode, allowed
   });
 };
 
-/** A shop that begins with the simulated gateway has test payments too. One that already has payments may be a copy of a live shop. */
-export const rememberSimulation = async (database: Database): Promise<void> => {
-  await database.query({
-    text: `insert into gateway_mode (mode) select 'test' where not exists (select from payments) on conflict do nothing`,
+/** The simulated gateway counts as a test key. A shop that has payments but no record yet may be live, so it gets no record here. */
+export const rememberSimulation = async (database: Database, allowed: KeyMode | undefined): Promise<void> => {
+  const [shop] = await database.query<{ readonly isUnknown: boolean }>({
+    text: 'select exists (select from payments) and not exists (select from gateway_mode) as "isUnknown"',
   });
+  if (!shop?.isUnknown) await rememberKeyMode(database, 'test', allowed);
 };
 
 const refusals: Readonly<Record<KeyMode, string>> = {
@@ -34,6 +35,6 @@ const refusals: Readonly<Record<KeyMode, string>> = {
     'STRIPE_SECRET_KEY is a live key, but this shop has test payments, whose orders could be sent although nobody has paid. Go live with ' +
     'an empty database. If you have cancelled all test orders, start once with ALLOW_STRIPE_MODE=live.',
   test:
-    'STRIPE_SECRET_KEY is a test key, but this shop has live payments, and test cards could pay for its orders. Set the live key. If this ' +
-    'is a copy of the shop, start it once with ALLOW_STRIPE_MODE=test.',
+    'This shop has live payments, but with a test key or the simulated gateway, test cards could pay for its orders. Set ' +
+    'PAYMENT_GATEWAY=stripe and the live STRIPE_SECRET_KEY. If this is a copy of the shop, start it once with ALLOW_STRIPE_MODE=test.',
 };

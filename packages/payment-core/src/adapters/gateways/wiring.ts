@@ -52,7 +52,7 @@ export const wireGateway = ({ use, provide, value }: Wiring, settings: ServiceSe
   } else {
     value(SimulatedGatewaySettings, simulation);
     provide(PaymentGateway, SimulatedGateway, Database, Clock, SimulatedGatewaySettings);
-    value(GatewayChoice, { setting: gateway, type: SimulatedGateway, adapters: simulatedAdapters });
+    value(GatewayChoice, { setting: gateway, type: SimulatedGateway, adapters: (get) => simulatedAdapters(get, allowedKeyMode) });
   }
 };
 
@@ -95,9 +95,9 @@ const stripeAdapters = (get: Resolve, secretKey: string, allowedKeyMode: KeyMode
   return { openRouter: stripeWebhook(get), background, prepare };
 };
 
-const simulatedAdapters = (get: Resolve): GatewayAdapters => ({
+const simulatedAdapters = (get: Resolve, allowedKeyMode: KeyMode | undefined): GatewayAdapters => ({
   openRouter: simulatedPageRoutes(get),
-  prepare: () => rememberSimulation(get(Database)),
+  prepare: () => rememberSimulation(get(Database), allowedKeyMode),
 });
 
 const customAdapters = (get: Resolve): GatewayAdapters => ({ background: forgetRefusals(get(Database)) });

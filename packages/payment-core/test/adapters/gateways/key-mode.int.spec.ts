@@ -22,7 +22,7 @@ describe("The mode of Stripe's key", () => {
 
   it('can change until payments exist, and then only with the override for the new mode', async () => {
     for (const mode of ['test', 'live']) expect(await startWith(mode)).to.equal('started');
-    await addSimulatedPayment();
+    await addSimulatedPayment(`update gateway_mode set mode = 'live'`);
     expect(await startWith('live')).to.equal('started');
     for (const more of [{}, { ALLOW_STRIPE_MODE: 'live' }])
       expect(await startWith('test', more)).to.match(/has live payments.*copy.*ALLOW_STRIPE_MODE=test/);
@@ -31,7 +31,15 @@ describe("The mode of Stripe's key", () => {
     expect(await startWith('live')).to.match(/has test payments.*ALLOW_STRIPE_MODE=live/);
   });
 
-  it('is test for a shop that began with the simulated gateway', async () => {
+  it('refuses the simulated gateway for a live shop, unless that is a copy', async () => {
+    await addSimulatedPayment(`update gateway_mode set mode = 'live'`);
+    const simulated = { PAYMENT_GATEWAY: 'simulated' };
+    expect(await startWith('test', simulated)).to.contain('has live payments');
+    expect(await startWith('test', { ...simulated, ALLOW_STRIPE_MODE: 'test' })).to.equal('started');
+  });
+
+  it('is test for a shop whose first payments were simulated, even if it has tried a live key before', async () => {
+    expect(await startWith('live')).to.equal('started');
     await addSimulatedPayment();
     expect(await startWith('live')).to.contain('has test payments');
     expect(await startWith('test')).to.equal('started');
