@@ -33,7 +33,8 @@ export const receiveMoney = (
   const { orderId, userId, amount, currency, status } = payment;
   const storedReference = referenceToStore(payment, typed);
   const known = receiptOf(payment);
-  if (known && isSameReference(known.reference, typed)) {
+  // On an erased order, 0.11.0 stored only "erased", which may stand for any reference.
+  if (known && (known.reference === 'erased' || isSameReference(known.reference, typed))) {
     if (differsFrom(payment, arrived, known.amount)) throw referenceUsed(known);
     return [];
   }

@@ -16,6 +16,13 @@ describe('An invoice whose order has lost items', () => {
     expect(refundAmounts(take(paid, cancel(false)))).to.deep.equal(['70']);
   });
 
+  it('takes a transfer as a repeat if 0.11.0 stored its reference as "erased"', () => {
+    const paid = take(reduced, (payment) =>
+      decide({ type: 'receive', reference: 'erased', amount: '70', actor: 'ann', at }, payment),
+    );
+    expect(take(paid, receive('70'))).to.deep.equal(paid);
+  });
+
   it('is fully refunded when the smaller amount has gone back', () => {
     const paid = take(reduced, receive('70'));
     const events = decide({ type: 'refund', request: { refundId: 'r9', reason: 'requested' }, actor: 'ann', at }, paid);
