@@ -16,7 +16,7 @@ export interface Exposure {
  * A privilege counts only if a role can use it: that role needs the right to use the schema, and is neither the current one nor the
  * owner of the tables. PostgreSQL counts superusers as members of the owner. Reads only the catalog, which needs no rights.
  * The lists of migrations count too, because a role that empties one keeps the shop from starting. In a shared database they are named
- * `ordermill_migrations…`, so a table `migrations` there is the host application's.
+ * `ordermill_migrations…`, so a table `migrations` there is the host application's. The shop itself lets every role read `ordermill_origin`.
  */
 const exposureQuery = `
   with tables as (
@@ -36,7 +36,8 @@ const exposureQuery = `
     union
     select grantee, relnamespace, 'revoke all on ' || case when nspname = 'eventing' then 'all tables in schema eventing' else
              string_agg(distinct format('%I.%I', nspname, relname), ', ') end
-    from tables, aclexplode(relacl) group by grantee, relnamespace, nspname),
+    from tables, aclexplode(relacl) where (relname, grantee, privilege_type) <> ('ordermill_origin', 0, 'SELECT')
+    group by grantee, relnamespace, nspname),
   exposed as (
     select coalesce(rolname::text, 'public') as role, statement
     from shop, grants left join pg_roles on pg_roles.oid = grantee

@@ -50,6 +50,13 @@ for (const layout of ['shared', 'separate'])
         expect(await exposure()).to.equal(undefined);
       });
 
+    it('does not count that every role may read the origin of a database', async () => {
+      await run('create table ordermill_origin (); grant select on ordermill_origin to public');
+      expect(await exposure()).to.equal(undefined);
+      await run(`grant update on ordermill_origin to "${anon}"`);
+      expect((await exposure())?.roles).to.deep.equal([anon]);
+    });
+
     it('keeps starting once it has a shop, and names the grants until they are revoked or allowed', async () => {
       await run(`alter default privileges in schema public grant select on tables to "${anon}", public`);
       expect(await start({ DATABASE_ALLOWED_ROLES: anon })).to.contain('DATABASE_ALLOWED_ROLES=public');
