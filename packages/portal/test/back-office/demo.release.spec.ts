@@ -285,7 +285,7 @@ describe('The demo', () => {
     await orderRow(page, original).waitFor();
   });
 
-  it('tells customer and packer the truth after a refund of 3000 for a mug', async () => {
+  it('refuses a refund of 3000 for a mug, and tells customer and packer the truth after one of the whole payment', async () => {
     const items = [
       { name: 'Mug', price: '30.00' },
       { name: 'Teapot', price: '70.00' },
@@ -293,7 +293,10 @@ describe('The demo', () => {
     const customer = apiOf(url, 'thisisajwttoken');
     const { id } = await customer.call<OrderResponse>('/api/orders', { items, description: 'test' });
     await reaching(id, ({ status }) => status === 'confirmed');
-    await admin().call(`/api/orders/${id}/cancellations`, { lines: [{ line: 0, quantity: 1 }], refund: '3000' });
+    const cancelMug = (refund: string) =>
+      admin().call(`/api/orders/${id}/cancellations`, { lines: [{ line: 0, quantity: 1 }], refund });
+    await expect(cancelMug('3000')).rejects.toThrow('refund_exceeds_captured');
+    await cancelMug('100');
 
     const buyer = await visit(url, phone);
     await signIn(buyer.page, 'demo', `/orders/${id}`);
