@@ -4,7 +4,7 @@ import type { StoredPayment } from './payment.js';
 
 export interface TypedReference {
   readonly reference: string;
-  /** What an erased order stores instead. Without it, a repeat on such an order cannot be recognised. */
+  /** What an erased order stores instead. Without it, such an order cannot recognise a reference that is entered again. */
   readonly anonymousReference?: string;
 }
 
@@ -24,7 +24,7 @@ export const plainReference = (reference: string): string =>
     .trim()
     .toLowerCase();
 
-/** A short hash, such as `erased 5f3a9c01`. Stored references are compared with it, so the hashed text must never change. */
+/** A short hash, such as `erased 5f3a9c01`. Stored references are compared with it, so the hashed text, with "surplus" for every kind, must never change. */
 export const anonymizeReference = async (orderId: string, reference: string): Promise<string> => {
   if (/^erased( [0-9a-f]{8})?$/.test(reference)) return reference;
   const text = new TextEncoder().encode(`${orderId} surplus ${plainReference(reference)}`);

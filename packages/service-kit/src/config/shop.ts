@@ -46,14 +46,14 @@ export const requiredShopSettings = (services: readonly { readonly name: string 
   });
 
 /**
- * In production, `warnings` has each setting that is unset; with `service`, only those that this service enforces. They are for the programs
- * that only tell the portal these rules, and so still start.
+ * In production, `warnings` has each setting that is unset; with `service`, only those that this service enforces. Programs that only pass
+ * these rules to the portal warn instead of refusing to start.
  */
 export const readShopSettings = (env: Environment, service?: string): ShopSettings => {
   const values = readEnvironment(env, shopSettings);
   const warnings = unsetInProduction(env, service).map(({ setting, service: enforcer }) => ({
     setting,
-    message: `${setting} is not set for every program, so the portal may offer what the shop refuses. Set it as for the ${enforcer} service.`,
+    message: `${setting} is not set for this program, so the portal may offer what the shop refuses. Give every program the value of the ${enforcer} service.`,
   }));
   return {
     orderPlacement: values.ORDER_PLACEMENT,

@@ -15,7 +15,7 @@ export interface Exposure {
 /**
  * A privilege counts only if a role can use it: that role needs the right to use the schema, and is neither the current one nor the
  * owner of the tables. PostgreSQL counts superusers as members of the owner. Reads only the catalog, which needs no rights.
- * The lists of migrations count too, because a role that empties one keeps the shop from starting. In a shared database they are named
+ * The tables that record migrations count too, because a role that empties one keeps the shop from starting. In a shared database they are named
  * `ordermill_migrations…`, so a table `migrations` there is the host application's. The shop itself lets every role read `ordermill_origin`.
  */
 const exposureQuery = `
@@ -65,12 +65,12 @@ export const readExposure = (database: Queries, allowed: readonly string[]): Pro
 /** Throws `OtherShop` at a first start, if other roles would get the new tables. A shop that already runs is never stopped for this. */
 export const refuseExposedSchema = async (database: Database, env: Environment): Promise<void> => {
   // A host application may have a list named `migrations` too, so that alone is no sign of a shop.
-  const [place] = await database.query<{ isUsed: boolean; name: string; schema: string }>({
-    text: `select to_regclass($1) is not null and exists (select from pg_tables where schemaname = 'eventing' or tablename = any($2)) as "isUsed",
+  const [place] = await database.query<{ hasShop: boolean; name: string; schema: string }>({
+    text: `select to_regclass($1) is not null and exists (select from pg_tables where schemaname = 'eventing' or tablename = any($2)) as "hasShop",
              quote_ident(current_database()) as name, current_schema() as schema`,
     values: [database.isShared ? 'ordermill_migrations' : 'migrations', builtInTables[database.service] ?? []],
   });
-  if (!place || place.isUsed) return;
+  if (!place || place.hasShop) return;
   const exposure = await findExposure(database, [], readEnvironment(env, shopDatabaseSettings).DATABASE_ALLOWED_ROLES ?? []);
   if (!exposure) return;
   throw new OtherShop(
@@ -79,7 +79,7 @@ export const refuseExposedSchema = async (database: Database, env: Environment):
         "the shop's data. To give the shop a private schema, run this there as the shop's role:",
       `  create schema shop; alter role current_user in database ${place.name} set search_path = shop`,
       `Or end these grants: ${exposure.revokes}`,
-      `If they are meant to have the data, set DATABASE_ALLOWED_ROLES=${exposure.roles.join(',')}`,
+      `If these roles should have access, set DATABASE_ALLOWED_ROLES=${exposure.roles.join(',')}`,
     ].join('\n'),
   );
 };

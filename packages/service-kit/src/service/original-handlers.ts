@@ -5,7 +5,7 @@ import type { Handlers } from '@ordermill/eventing/event-sourcing';
 
 type Handler = Handlers[string];
 
-/** The originals that the running attempt has called. The event cannot be the key, because a handler may pass on a changed copy. */
+/** The originals that the running attempt has called. Calls are tracked per attempt, because a handler may pass on a changed copy of its event. */
 const calledOriginals = new AsyncLocalStorage<Set<Handler>>();
 
 /** The service's handlers as an extension gets them in `base`. */

@@ -49,7 +49,8 @@ export class ApplyVoucherPolicy {
     const at = this.clock.now().toISOString();
     const rule = ruleOf(await this.terms.change(orderId, (terms) => noteReduction(terms, reduction, at)), this.commonRule);
     if (rule) await this.advanceVoucher.reduce(orderId, reduction, rule);
-    // An instance with a common rule may be issuing the voucher right now. It writes no terms, so only this write conflicts with it.
+    // Null means that the order earns nothing, and undefined that it has no rule yet. An instance with a common rule may then be issuing
+    // the voucher without writing terms, so this writes to the voucher too, which gives one of the two a version conflict.
     else if (rule === undefined) await this.vouchers.change(orderId, () => [reductionNoted(reduction, at)]);
   }
 

@@ -9,7 +9,7 @@ export type KeyMode = (typeof keyModes)[number];
 export const modeOfKey = (key: string | undefined): KeyMode | undefined =>
   keyModes.find((mode) => new RegExp(`^[a-z]+_(org_)?${mode}_`).test(key ?? ''));
 
-/** Records the mode of Stripe's key. Throws ConfigurationError if the shop has payments of the other mode, unless `allowed` names this one. */
+/** Records the mode of Stripe's key. Throws ConfigurationError if the shop has payments of the other mode, unless `allowed` equals `mode`. */
 export const rememberKeyMode = async (database: Database, mode: KeyMode, allowed: KeyMode | undefined): Promise<void> => {
   const [known] = await database.query<{ readonly mode: KeyMode; readonly hasPayments: boolean }>({
     text: 'select mode, exists (select from payments) as "hasPayments" from gateway_mode',

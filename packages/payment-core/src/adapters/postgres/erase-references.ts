@@ -15,12 +15,15 @@ export const eraseTypedReferences = async (
   const read = (text: string, ids = orderIds): Promise<Row[]> => database.query<Row>({ text, values: [ids] });
   const events = await read(eventsSql);
   if (events.length === 0) return;
-  const owners = [...new Set(events.map(({ orderId }) => orderId))];
-  const payments = await read(paymentsSql, owners);
-  const answers = await read(answersSql, owners);
+  const affectedIds = [...new Set(events.map(({ orderId }) => orderId))];
+  const payments = await read(paymentsSql, affectedIds);
+  const answers = await read(answersSql, affectedIds);
   for (const { orderId, value } of events) await anonymizeField(orderId, value, 'reference');
   for (const { orderId, value } of [...events, ...payments, ...answers]) await anonymizeCopies(orderId, value);
-  await database.query({ text: updateSql, values: [...[events, payments, answers].map((rows) => JSON.stringify(rows)), owners] });
+  await database.query({
+    text: updateSql,
+    values: [...[events, payments, answers].map((rows) => JSON.stringify(rows)), affectedIds],
+  });
 };
 
 interface Row {
@@ -66,8 +69,8 @@ const answersSql = `
     on named = substring(body from '"(?:orderId|id)":"([^"]+)"')
   where ${isOwnAnswer} and headers ->> 'Content-Type' like 'application/json%' and body ~ '${receiptPrefix}|"not_due"'`;
 
-// A payment that has changed since it was read is left alone. The erasure notices its new event, and asks for a repeat.
-// Earlier releases freed credit under the reference of the transfer. That id only prevents a repeat while the order has a debt.
+// A payment that has changed since it was read is left alone. The erasure notices its new event, and must be run again.
+// Earlier releases freed credit with the transfer's reference as `refundId`. It only prevents freeing twice while the order has a debt, so it can go.
 const updateSql = `
   with events as (
     update eventing.event_log set data = erased.value
