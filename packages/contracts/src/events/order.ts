@@ -144,6 +144,13 @@ const refundedPart = part.extend({
     description: 'What the customer gets back. The payment service reduces it to what remains of the payment.',
     examples: ['12.00'],
   }),
+  refundNamed: z
+    .boolean()
+    .exactOptional()
+    .meta({
+      description: 'True if the caller has named the `refund`. If that refund must be reduced, it stops for an admin.',
+      examples: [true],
+    }),
   covered: decimal.exactOptional().meta({
     description:
       'What these pieces are worth beyond `refund`, if a lost dispute or a full refund has returned money already. The customer is owed it if that dispute is won later.',

@@ -54,7 +54,7 @@ export const moneyStateOf = ({ status }: Order, payment: PaymentSummary | undefi
   payment,
 });
 
-type Outcome = Pick<EventData<'order.items-cancelled'>, 'refund' | 'covered' | 'kept' | 'noGoodsLeft'>;
+type Outcome = Pick<EventData<'order.items-cancelled'>, 'refund' | 'refundNamed' | 'covered' | 'kept' | 'noGoodsLeft'>;
 
 /** What follows when the customer gives up these pieces. */
 export const outcomeOf = (
@@ -78,6 +78,7 @@ export const outcomeOf = (
   const givenUp = isPaid && !isCovered ? minor : Math.max(minor, worth);
   return {
     refund: formatMoney({ minor, currency }),
+    ...(refund !== null && minor > 0 && { refundNamed: true }),
     ...(isCovered && worth > minor && { covered: formatMoney({ minor: worth - minor, currency }) }),
     kept: formatMoney({ minor: Math.max(0, keptOf(order) - givenUp), currency }),
     noGoodsLeft: leavesNoGoods(pieces, order),

@@ -28,10 +28,10 @@ export const paymentSubscriptions = (get: Resolve): Subscriptions<'payment'> => 
     },
     'order.cancelled': ({ subject, data }) => endPayment.cancel(subject, data),
     'order.found-unpaid': ({ subject }) => withdrawPayment.openCase(subject),
-    'order.items-cancelled': ({ subject, data: { number, refund, covered, kept } }) =>
-      refundItems.execute(subject, { reason: 'items_cancelled', number, amount: refund, covered, kept }),
-    'order.return-received': ({ subject, data: { number, refund, covered, kept } }) =>
-      refundItems.execute(subject, { reason: 'items_returned', number, amount: refund, covered, kept }),
+    'order.items-cancelled': ({ subject, data: { number, refund, refundNamed, covered, kept } }) =>
+      refundItems.execute(subject, { reason: 'items_cancelled', number, amount: refund, isNamed: refundNamed, covered, kept }),
+    'order.return-received': ({ subject, data: { number, refund, refundNamed, covered, kept } }) =>
+      refundItems.execute(subject, { reason: 'items_returned', number, amount: refund, isNamed: refundNamed, covered, kept }),
     'payment.refunded': async ({ subject, data }) => {
       // A surplus never paid the order, so its refund does not lower the debt.
       if (!data.surplus) await freeCredit.execute({ orderId: subject, refunded: data });

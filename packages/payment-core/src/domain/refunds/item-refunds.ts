@@ -1,7 +1,11 @@
 import { parseMoney } from '@ordermill/kernel';
 import type { EventMetadata, PaymentEvent } from '../events.js';
+import { after } from '../evolve.js';
 import { isOnCredit, leftOf, type StoredPayment, sumOf } from '../payment.js';
 import { startRefund } from './new-refunds.js';
+import { refundStopped } from './refund-events.js';
+import { allows, failures } from './refund.js';
+import { findRefund } from './stored-refunds.js';
 
 /** The refund that an order asks for when some of its items are cancelled, or when a return has arrived. */
 export interface ItemRefund {
@@ -10,6 +14,8 @@ export interface ItemRefund {
   /** Which cancellation or return of the order it is. */
   readonly number: number;
   readonly amount: string;
+  /** Whether the caller has named the amount, instead of leaving it to the order. */
+  readonly isNamed?: boolean | undefined;
   /** What the items are worth beyond `amount`, if other money has gone back for them. */
   readonly covered?: string | undefined;
   /** The price that remains of the order. */
@@ -32,7 +38,16 @@ export const refundItems = (payment: StoredPayment, request: ItemRefund, metadat
   const claimed: PaymentEvent = { type: 'payment.refund-claimed', ...metadata, data };
   const hasMoney = (status === 'confirmed' || status === 'refunded') && payment.policy !== 'credit-limit';
   const minor = hasMoney ? Math.min(roundedRefund(payment, request), leftOf(payment).minor) : 0;
-  return minor > 0 ? [claimed, ...startRefund(payment, request, { minor, currency }, metadata)] : [claimed];
+  if (minor <= 0) return [claimed];
+  const events = [claimed, ...startRefund(payment, request, { minor, currency }, metadata)];
+  const mayBeMistyped = request.isNamed === true && minor < parseMoney(amount, currency).minor;
+  return mayBeMistyped ? [...events, ...stopReduced(after(payment, events), request, metadata)] : events;
+};
+
+/** The order refuses a named amount that is too large, but it knows only the refunds that are paid. So here an admin decides. */
+const stopReduced = (payment: StoredPayment, { refundId }: ItemRefund, metadata: EventMetadata): readonly PaymentEvent[] => {
+  const refund = findRefund(payment, refundId, (each) => allows(each, 'stop'));
+  return refund ? [refundStopped(payment, refund, failures.reduced, metadata)] : [];
 };
 
 /**
