@@ -15,17 +15,20 @@ export interface Exposure {
 /**
  * A privilege counts only if a role can use it: that role needs the right to use the schema, and is neither the current one nor the
  * owner of the tables. PostgreSQL counts superusers as members of the owner. Reads only the catalog, which needs no rights.
+ * A privilege on a column counts as one on its table, and `revoke all` on the table ends it too.
  * The tables that record migrations count too, because a role that empties one keeps the shop from starting. In a shared database they are named
- * `ordermill_migrations…`, so a table `migrations` there is the host application's. The shop itself lets every role read `ordermill_origin`.
+ * `ordermill_migrations…`, so a table `migrations` there is the host application's. The shop itself lets every role read `ordermill_origin`
+ * and `eventing.shared_shop`.
  */
 const exposureQuery = `
   with tables as (
     select pg_class.oid, relname, relowner, relacl, relnamespace, nspname from pg_class join pg_namespace on pg_namespace.oid = relnamespace
-    where relkind = 'r' and (nspname = 'eventing' and relname = 'event_log'
+    where relkind = 'r' and (nspname = 'eventing'
       or nspname = current_schema() and (relname = any($1) or relname ~ '^ordermill_(migrations|origin$)')
         and (relname <> 'migrations' or to_regclass('ordermill_migrations') is null))),
   shop as (
-    select coalesce((select relowner from tables where nspname = 'eventing'), (select oid from pg_roles where rolname = current_user)) as owner,
+    select coalesce((select relowner from tables where (nspname, relname) = ('eventing', 'event_log')),
+                    (select oid from pg_roles where rolname = current_user)) as owner,
            (select oid from pg_namespace where nspname = current_schema()) as namespace),
   grants as (
     select grantee, namespace,
@@ -36,7 +39,9 @@ const exposureQuery = `
     union
     select grantee, relnamespace, 'revoke all on ' || case when nspname = 'eventing' then 'all tables in schema eventing' else
              string_agg(distinct format('%I.%I', nspname, relname), ', ') end
-    from tables, aclexplode(relacl) where (relname, grantee, privilege_type) <> ('ordermill_origin', 0, 'SELECT')
+    from tables, lateral (select relacl union all select attacl from pg_attribute where attrelid = tables.oid and not attisdropped) lists (acl),
+         aclexplode(acl)
+    where not (relname in ('ordermill_origin', 'shared_shop') and grantee = 0 and privilege_type = 'SELECT')
     group by grantee, relnamespace, nspname),
   exposed as (
     select coalesce(rolname::text, 'public') as role, statement

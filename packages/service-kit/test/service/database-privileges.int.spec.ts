@@ -57,6 +57,19 @@ for (const layout of ['shared', 'separate'])
       expect((await exposure())?.roles).to.deep.equal([anon]);
     });
 
+    it('names a grant on a column, or on any table of the schema eventing', async () => {
+      expect(await start()).to.equal('started');
+      await run(`create table orders (id text, name text); grant usage on schema eventing to "${anon}"`);
+      expect(await exposure()).to.equal(undefined);
+      for (const granted of ['(name) on orders', 'on eventing.answers', '(data) on eventing.event_log']) {
+        await run(`grant select ${granted} to "${anon}"`);
+        const found = await exposure();
+        expect(found?.roles, granted).to.deep.equal([anon]);
+        await run(found?.revokes ?? '');
+        expect(await exposure()).to.equal(undefined);
+      }
+    });
+
     it('keeps starting once it has a shop, and names the grants until they are revoked or allowed', async () => {
       await run(`alter default privileges in schema public grant select on tables to "${anon}", public`);
       expect(await start({ DATABASE_ALLOWED_ROLES: anon })).to.contain('DATABASE_ALLOWED_ROLES=public');
