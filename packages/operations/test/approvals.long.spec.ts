@@ -17,7 +17,7 @@ describe('Approvals, for an operator', () => {
     adapters: (_get, eventing) => {
       eventing.consumer('orders', { ordered: true }).on('order.created', async ({ subject, data }, tx) => {
         if (data.userId === 'zoe')
-          await eventing.publish(tx, { type: 'fraud.order-rejected', subject, data: { reason: '"Zoe" is blocked\\' } });
+          await eventing.publish(tx, { type: 'fraud.order-rejected', subject, data: { reason: '"Zoelie" is blocked\\' } });
       });
     },
   });
@@ -92,9 +92,9 @@ describe('Approvals, for an operator', () => {
     const id = await place('zoe');
     const typesWithName = async (): Promise<readonly string[]> => {
       const inLog = await orders.query<{ type: string }>({
-        text: `select type from eventing.event_log log where log::text ~ 'Zoe'`,
+        text: `select type from eventing.event_log log where log::text ~ 'Zoelie'`,
       });
-      const inArchive = await archive.query<{ type: string }>({ text: `select type from archive where event::text ~ 'Zoe'` });
+      const inArchive = await archive.query<{ type: string }>({ text: `select type from archive where event::text ~ 'Zoelie'` });
       return [...inLog, ...inArchive].map(({ type }) => type);
     };
     await until(typesWithName, ({ length }) => length >= 4);

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { codeLike, textLike, timestamp } from '../events/fields.js';
+import { orderId, textLike, timestamp } from '../events/fields.js';
 import { personal } from '../events/personal.js';
 import { uuidParam } from '../library/fields.js';
 import { defineOperation, exampleIds } from '../library/operation.js';
@@ -26,8 +26,12 @@ export const checkoutBody = z.strictObject({
   }),
 });
 
-// `url` is a page of the payment provider. If nothing is left to pay, it is the return URL, which erasure cannot trace to its order.
-export const checkoutResponse = z.object({ url: codeLike('https://pay.example.com/checkout/a1'), expiresAt: timestamp });
+// `url` is a page of the payment provider. If nothing is left to pay, it is the return URL, which may name the customer.
+export const checkoutResponse = z.object({
+  url: personal(textLike('https://pay.example.com/checkout/a1'), { onlyHere: true }),
+  expiresAt: timestamp,
+  orderId,
+});
 
 export const paymentProviderList = z.object({ data: z.array(z.object({ name: textLike('paypal'), label: textLike('PayPal') })) });
 

@@ -3,7 +3,7 @@ import { approvalEventsOf } from '../events/approval.js';
 import { catalog } from '../events/catalog.js';
 import { listMarkedFields, type PersonalOptions } from '../events/personal.js';
 import { orderNote } from './back-office.js';
-import { checkoutBody } from './checkout.js';
+import { checkoutBody, checkoutResponse } from './checkout.js';
 import { orderResponse } from './orders.js';
 import { paymentResponse, refund, refundBody } from './payments.js';
 
@@ -30,6 +30,7 @@ export const erasedResponses: Readonly<Record<string, z.ZodType>> = {
   'note response': orderNote,
   'payment response': paymentResponse,
   'refund response': refund,
+  'checkout response': checkoutResponse,
 };
 
 /** Derives the rules from the marks in the shop's events and responses, and in the `internalEvents` of its services, given by type. */

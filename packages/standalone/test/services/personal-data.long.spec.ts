@@ -10,6 +10,8 @@ import { type Client, clientOf } from '../support/client.js';
 import { withDatabase } from '../support/histories.js';
 import { sharedPostgres, skipWithoutBroker, startStandalone, startSystem, type TestSystem, tokens } from '../support/system.js';
 
+// Personal data is found by the name Zoelie. A shorter name would turn up now and then in a random hash.
+
 const services = ['order', 'payment', 'voucher', 'event-store'] as const;
 
 const inDatabases = (serverUrl: () => string, names: readonly string[]) => {
@@ -82,7 +84,7 @@ describe('Personal data', () => {
     );
 
   it('leaves all databases when a user is erased, while orders, amounts and other users stay', async () => {
-    const first = { items: [{ name: 'kettle for Zoe', price: 207 }], description: 'test "Zoe"\\' };
+    const first = { items: [{ name: 'kettle for Zoelie', price: 207 }], description: 'test "Zoelie"\\' };
     const placeFirst = () =>
       fetch(`${system.url}/api/orders`, {
         method: 'POST',
@@ -95,9 +97,9 @@ describe('Personal data', () => {
       () => ann.vouchersOf(delivered.id),
       ([issued]) => issued?.locked === false,
     );
-    const discounted = await ann.place({ amount: 50, description: 'test Zoe', voucherCode: voucher?.code });
-    const declined = await ann.place({ amount: 30, description: 'xxx Zoe' });
-    const manual = await ann.place({ amount: 90, description: 'for Zoe', paymentMode: 'manual' });
+    const discounted = await ann.place({ amount: 50, description: 'test Zoelie', voucherCode: voucher?.code });
+    const declined = await ann.place({ amount: 30, description: 'xxx Zoelie' });
+    const manual = await ann.place({ amount: 90, description: 'for Zoelie', paymentMode: 'manual' });
     const { id: ofOther } = await system.client.place({ amount: 207, description: 'test Zora' });
     for (const client of [ann.reaching(discounted.id), ann.reaching(declined.id), system.client.reaching(ofOther)]) await client;
 
@@ -109,11 +111,11 @@ describe('Personal data', () => {
         body: JSON.stringify(body),
       });
     const address = {
-      name: 'Zoe',
-      company: 'Zoe Ltd',
-      phone: 'Zoe 1',
-      line1: '1 Zoe Lane',
-      postalCode: 'Zoe 2',
+      name: 'Zoelie',
+      company: 'Zoelie Ltd',
+      phone: 'Zoelie 1',
+      line1: '1 Zoelie Lane',
+      postalCode: 'Zoelie 2',
       city: 'Leeds',
       country: 'GB',
     };
@@ -121,10 +123,10 @@ describe('Personal data', () => {
     for (const email of ['zoe@old.example', 'zoe@new.example'])
       await post(`/orders/${manual.id}/customer`, {
         email,
-        name: 'Zoe',
-        billingAddress: { name: 'Zoe', line1: email, city: 'Bonn', country: 'DE' },
+        name: 'Zoelie',
+        billingAddress: { name: 'Zoelie', line1: email, city: 'Bonn', country: 'DE' },
       });
-    await post(`/orders/${manual.id}/notes`, { text: 'Call "Zoe"\\' });
+    await post(`/orders/${manual.id}/notes`, { text: 'Call "Zoelie"\\' });
     expect(await (await admin.call('/api/orders?search=zoe')).text()).to.include(manual.id);
 
     const blocked = await eraseByCommand();
@@ -145,8 +147,8 @@ describe('Personal data', () => {
       lastFour: '4444',
     });
     expect(before.orders.at(-1)?.shippingAddress).to.include(address);
-    expect(before.orders.at(-1)?.customer).to.deep.equal({ id: 'ann+1', email: 'zoe@new.example', name: 'Zoe' });
-    expect(before.notes?.map(({ text }) => text)).to.deep.equal(['Call "Zoe"\\']);
+    expect(before.orders.at(-1)?.customer).to.deep.equal({ id: 'ann+1', email: 'zoe@new.example', name: 'Zoelie' });
+    expect(before.notes?.map(({ text }) => text)).to.deep.equal(['Call "Zoelie"\\']);
     expect(before.vouchers).to.have.length(1);
 
     await query(
@@ -186,16 +188,16 @@ describe('Personal data', () => {
 
     const scanned = { specversion: '1.0', id: 'late', source: '/depot', type: 'parcel.scanned', subject: manual.id };
     const refused = [
-      post(`/orders/${manual.id}/send`, { trackingNumber: 'Zoe' }),
-      post(`/orders/${manual.id}/notes`, { text: 'Zoe' }),
-      post('/events', { ...scanned, data: { parcel: { trackingNumber: 'Zoe' } } }),
+      post(`/orders/${manual.id}/send`, { trackingNumber: 'Zoelie' }),
+      post(`/orders/${manual.id}/notes`, { text: 'Zoelie' }),
+      post('/events', { ...scanned, data: { parcel: { trackingNumber: 'Zoelie' } } }),
     ];
     for (const answer of refused) expect(await (await answer).json()).to.include({ status: 409, code: 'order_erased' });
     expect(await post(`/orders/${manual.id}/send`, {})).to.have.property('status', 200);
     expect(await (await admin.call('/api/orders?search=zoe')).json()).to.deep.include({ data: [] });
 
     const rows = await dump();
-    expect(rows.filter((row) => /Zoe|zoe@|[w=#]ZOE|\bann\+1|"4444"/.test(row))).to.deep.equal([]);
+    expect(rows.filter((row) => /Zoelie|zoe@|[w=#]ZOELIE|\bann\+1|"4444"/.test(row))).to.deep.equal([]);
     expect(rows.filter(isOfOther)).to.deep.equal(rowsOfOther);
     expect(new Set(rows.join('\n').match(/erased-[\da-f-]{36}/g))).to.have.property('size', 1);
     expect(
@@ -286,7 +288,7 @@ describe('Personal data', () => {
       create trigger bug before insert on eventing.event_log for each row
         when (new.service = 'payment') execute function refuse()`,
     );
-    const { id } = await ann.place({ amount: 50, description: 'test Zoe' });
+    const { id } = await ann.place({ amount: 50, description: 'test Zoelie' });
     const letter = await until(
       async () =>
         (await (await system.admin.call(`/api/ops/dead-letters?subject=${id}`)).text()).match(/payment\.[\da-f-]{36}/)?.[0],
@@ -304,7 +306,7 @@ describe('Personal data', () => {
       () => letTimePass().then(erase),
       ({ ok }) => ok,
     );
-    expect((await dump()).filter((row) => /Zoe|\bann\+1/.test(row))).to.deep.equal([]);
+    expect((await dump()).filter((row) => /Zoelie|\bann\+1/.test(row))).to.deep.equal([]);
   });
 });
 
@@ -351,7 +353,8 @@ describe("Personal data in a merchant's shop", () => {
       () => admin.call(`/api/payments/${id}`),
       ({ ok }) => ok,
     );
-    await post(`/api/payments/${id}/checkout`, { returnUrl: `${url}/thanks?name=Zoelie` }, key);
+    const checkout = () => post(`/api/payments/${id}/checkout`, { returnUrl: `${url}/thanks?name=Zoelie` }, key);
+    await checkout();
     await post(`/api/payments/${id}/confirm`, { reference: 'From Zoelie' });
     await post(`/api/payments/${id}/refunds`, { amount: 1, note: 'For "Zoelie"' });
     await query('payment', `insert into refund_notes values ('${id}', 'discarded', 'Not for Zoelie', 'admin')`);
@@ -414,6 +417,8 @@ describe("Personal data in a merchant's shop", () => {
     expect(rows.filter((row) => /zoelie/i.test(row))).to.deep.equal([]);
     expect(rows.join()).to.match(/received elsewhere: erased [0-9a-f]{8}/);
     expect(orderResponse.parse(await post('/api/orders', order, key))).to.include({ id, customer: null, reference: null });
+    // After a waiver, this would be the return URL.
+    expect(await checkout()).to.include({ orderId: id, url: 'erased' });
 
     const view = await query('order', 'select * from orders');
     await post('/api/ops/projections/order/rebuild');

@@ -104,9 +104,9 @@ export const paymentRoutes = (get: Resolve) => {
       const caller = { userId, isStorefront: hasRole(ctx, 'storefront'), isAdmin: hasRole(ctx, 'admin') };
       const returnUrls = chooseReturnUrls(orderId, body.returnUrl, origin, caller.isStorefront);
       const request = { orderId, provider: body.provider, ...caller, ...returnUrls };
-      const { url, expiresAt } = await payOnPage.start(request).catch(adviseRetryIfNotFound);
+      const page = await payOnPage.start(request).catch(adviseRetryIfNotFound);
       // The simulated gateway names only a path.
-      return { url: new URL(url, origin).href, expiresAt };
+      return { ...page, url: new URL(page.url, origin).href };
     },
 
     payOrder: async ({ params: { orderId }, body, user: { userId }, ctx }) => {

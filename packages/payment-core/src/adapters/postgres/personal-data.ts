@@ -26,7 +26,7 @@ export const paymentData: PersonalData = {
     // The answer about one refund has the refund's id instead of the order's.
     const ids = hasNotes ? `${orderIds}::text[] || array(select refund_id from ${notes})` : orderIds;
     // A payment contains its refunds, so its rules also cover the response about one refund.
-    const body = erased('body', `'payment response'`);
+    const body = erased('body', `(case when body like '{"url":%' then 'checkout response' else 'payment response' end)`);
     return [
       `update payments set user_id = ${pseudonym}, attempts = ${erased('attempts')}::jsonb
        where user_id = ${userId} and order_id::text = any(${orderIds})`,

@@ -72,12 +72,13 @@ export class PayOnPage {
     const state = await (switchesProvider
       ? this.checkPage.closeBeforeLeaving(before, checkout)
       : this.checkPage.syncCurrent(before, checkout));
-    const payment = await this.commitState(request.orderId, checkout, state);
+    const { orderId } = before;
+    const payment = await this.commitState(orderId, checkout, state);
 
     const expiresAt = pageClosesAt(payment, checkout);
-    if (payment.waived) return { url: request.returnUrl, expiresAt };
+    if (payment.waived) return { url: request.returnUrl, expiresAt, orderId };
     const page = findPayablePage(payment, checkout);
-    if (state.status === 'open' && page) return { url: page.url, expiresAt };
+    if (state.status === 'open' && page) return { url: page.url, expiresAt, orderId };
     if (state.status === 'processing' || state.status === 'unclosed') throw paymentIsProcessing();
     // The page of an earlier request has ended, so there is room for a new one.
     if (checkout.checkoutId !== newCheckoutId) return this.start(request);

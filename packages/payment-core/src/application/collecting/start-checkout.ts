@@ -29,8 +29,8 @@ export class StartCheckout {
 
   async execute(input: StartCheckoutInput): Promise<CheckoutResponse> {
     const { requestedBy, ...request } = parseCall(checkoutInput, input);
-    const { url, expiresAt } = await this.payOnPage.start({ ...request, userId: requestedBy, isStorefront: true });
+    const page = await this.payOnPage.start({ ...request, userId: requestedBy, isStorefront: true });
     // The simulated gateway names only a path.
-    return { url: new URL(url, this.settings.publicUrl ?? request.returnUrl).href, expiresAt };
+    return { ...page, url: new URL(page.url, this.settings.publicUrl ?? request.returnUrl).href };
   }
 }
