@@ -168,6 +168,16 @@ describe('A database that all services share', () => {
     }
   });
 
+  it('refuses an erasure while webhooks that are turned off have a dead letter', async () => {
+    await addOrderOf('gil');
+    await select(`
+      insert into eventing.consumers values ('webhook.deliveries', 'webhook', 'ordermill', '[]', '[]', true) on conflict do nothing;
+      insert into eventing.dead_letters (service, body, reason, error, stack, tries) values ('webhook.deliveries', 'x', 'rejected', 'no', '', 1)`);
+    expect((await erase('gil'))['detail']).to.include('undelivered ones may be about the user: webhook.deliveries.dlq');
+    await select('truncate eventing.dead_letters');
+    expect(await erase('gil')).to.deep.equal({ orders: 1 });
+  });
+
   it('reports an old transaction once', async () => {
     // A role that may not see the times of other roles' transactions takes their age from the samples, which a test can set.
     const role = `reader_${randomUUID().slice(0, 8)}`;

@@ -54,6 +54,11 @@ export class ServiceDatabase implements Queryable {
     });
   }
 
+  /** Another service in this database. It uses the same pool, so do not close it. */
+  forService(service: string): ServiceDatabase {
+    return new ServiceDatabase(service, this.pool);
+  }
+
   sharesPoolWith(other: ServiceDatabase): boolean {
     return this.pool === other.pool;
   }

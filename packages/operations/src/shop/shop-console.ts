@@ -25,7 +25,7 @@ export class Operations extends OperationsConsole {
 }
 
 const shopExtension =
-  ({ warnings = [], allowedRoles = [], crashTest }: OperationsOptions): Extend =>
+  ({ databases: urls, warnings = [], allowedRoles = [], crashTest }: OperationsOptions): Extend =>
   ({ sources, namespace, expectWritable }) => {
     const isShop = namespace === shopNamespace;
     const closing = new AbortController();
@@ -39,7 +39,10 @@ const shopExtension =
     const stopMeasuring = measurePayments(isShop ? databases : []);
     return {
       application: isShop ? shopApplication(databases, { warnings, allowedRoles }, checkBroker) : anyApplication,
-      routes: [...(isShop ? [userRoutes(sources, expectWritable)] : []), ...(crashTest ? [crashTestRoutes(crashTest)] : [])],
+      routes: [
+        ...(isShop ? [userRoutes(sources, urls['order'], expectWritable)] : []),
+        ...(crashTest ? [crashTestRoutes(crashTest)] : []),
+      ],
       onAccounts: (checker) => measureLosses(checker, closing.signal),
       close: () => {
         closing.abort();
@@ -48,12 +51,12 @@ const shopExtension =
     };
   };
 
-const userRoutes = (sources: Sources, expectWritable: () => void): AppMiddleware =>
+const userRoutes = (sources: Sources, orderUrl: string | undefined, expectWritable: () => void): AppMiddleware =>
   mountGuarded(
     userOperations,
     {
       exportUser: ({ params }) => exportUser(params.userId, sources.databases),
-      eraseUser: ({ params, user }) => eraseUser(params.userId, user.userId, sources),
+      eraseUser: ({ params, user }) => eraseUser(params.userId, user.userId, sources, orderUrl),
     },
     expectWritable,
   ).routes();

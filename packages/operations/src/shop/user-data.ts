@@ -20,6 +20,7 @@ import {
   listOf,
 } from './erasure-checks.js';
 import { eraseIn } from './erasure-sql.js';
+import { expectNoFormerWebhooks } from './former-webhooks.js';
 
 const views = {
   order: orderData,
@@ -62,7 +63,12 @@ export const exportUser = async (userId: string, databases: readonly ServiceData
  * Erases the personal data in the orders and granted vouchers that the user has now. Throws `erasure_blocked` while a service could write it again. Safe to repeat:
  * after an interruption, the next call continues with the same pseudonym.
  */
-export const eraseUser = async (userId: string, actor: string, all: Sources): Promise<z.infer<typeof userErasure>> => {
+export const eraseUser = async (
+  userId: string,
+  actor: string,
+  all: Sources,
+  orderUrl: string | undefined,
+): Promise<z.infer<typeof userErasure>> => {
   const databases = await withoutMissing(all.databases);
   const sources = { ...all, databases };
   const archive = databaseOf(databases, archiveService);
@@ -73,6 +79,7 @@ export const eraseUser = async (userId: string, actor: string, all: Sources): Pr
       `These orders are not finished, or their payments are open: ${listOf(open)}. Deliver or cancel each, close its returns, and settle its invoice, refunds and disputes.`,
     );
   await expectWebhookHasStarted(databases);
+  await expectNoFormerWebhooks(sources, orderUrl);
   await expectNoRebuild(databases);
   await expectNoDeadLetters(userId, ids, sources);
   await expectNoRefusedEvents(ids, databases);
