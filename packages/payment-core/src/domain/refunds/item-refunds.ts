@@ -37,14 +37,19 @@ export const refundItems = (payment: StoredPayment, request: ItemRefund, metadat
   const data = { reason, number, amount, ...(covered !== undefined && { covered }), ...(needsPrice && { kept }) };
   const claimed: PaymentEvent = { type: 'payment.refund-claimed', ...metadata, data };
   const hasMoney = (status === 'confirmed' || status === 'refunded') && payment.policy !== 'credit-limit';
-  const minor = hasMoney ? Math.min(roundedRefund(payment, request), leftOf(payment).minor) : 0;
+  const [rounded, left] = [roundedRefund(payment, request), leftOf(payment).minor];
+  const minor = hasMoney ? Math.min(rounded, left) : 0;
   if (minor <= 0) return [claimed];
   const events = [claimed, ...startRefund(payment, request, { minor, currency }, metadata)];
-  const mayBeMistyped = request.isNamed === true && minor < parseMoney(amount, currency).minor;
+  // Rounding moves an amount in either direction, which is no sign of a typo.
+  const mayBeMistyped = request.isNamed === true && left < Math.min(rounded, parseMoney(amount, currency).minor);
   return mayBeMistyped ? [...events, ...stopReduced(after(payment, events), request, metadata)] : events;
 };
 
-/** The order refuses a named amount that is too large, but it knows only the refunds that are paid. So here an admin decides. */
+/**
+ * The order refuses a named amount that is too large, but it knows only the refunds that are paid. So here an admin decides. A refund that is paid
+ * by hand waits for an admin anyway.
+ */
 const stopReduced = (payment: StoredPayment, { refundId }: ItemRefund, metadata: EventMetadata): readonly PaymentEvent[] => {
   const refund = findRefund(payment, refundId, (each) => allows(each, 'stop'));
   return refund ? [refundStopped(payment, refund, failures.reduced, metadata)] : [];
