@@ -1,37 +1,44 @@
 // Without WEBHOOK_URL, the console does not read the webhook service. But a shop that once had it may still hold undelivered events.
 import { RabbitMqBroker } from '@ordermill/console';
 import { readQueues, ServiceDatabase, type Sources } from '@ordermill/console/internal';
+import type { QueueResponse } from '@ordermill/contracts/library';
 import { blocked, listOf } from './erasure-checks.js';
 
 /** Throws `erasure_blocked` if webhooks are turned off, and some were never delivered. `orderUrl` is the database of the order service. */
 export const expectNoFormerWebhooks = async ({ databases, broker }: Sources, orderUrl: string | undefined): Promise<void> => {
   const orders = databases.find(({ service }) => service === 'order');
   if (!orders || orderUrl === undefined || databases.some(({ service }) => service === 'webhook')) return;
-  if (await orders.isShared()) return expectEmptyQueues(orders.forService('webhook'), broker);
+  const stored = (await orders.isShared())
+    ? await readStored(orders.forService('webhook'))
+    : await readSeparateDatabase(orders, orderUrl);
+  const onBroker = broker instanceof RabbitMqBroker ? await broker.lengths('webhook.deliveries', []) : [];
+  const filled = new Set([...stored, ...onBroker].filter(({ ready }) => ready > 0).map(({ queue }) => queue));
+  if (filled.size > 0)
+    throw blocked(
+      `Webhooks are turned off, but undelivered ones may be about the user: ${listOf([...filled])}. Set WEBHOOK_URL again. To be rid of them, then turn webhooks off as the guide Webhooks describes.`,
+    );
+};
+
+type Lengths = readonly Pick<QueueResponse, 'queue' | 'ready'>[];
+
+const readStored = async (webhooks: ServiceDatabase): Promise<Lengths> =>
+  (await webhooks.consumers()).length > 0 ? readQueues(undefined, [webhooks]) : [];
+
+/** Adds the held events, which the queues do not count, and which an erasure reaches only in a shared database. */
+const readSeparateDatabase = async (orders: ServiceDatabase, orderUrl: string): Promise<Lengths> => {
+  // The databases of a shop are named PREFIX_SERVICE.
   const [sibling] = await orders.query<{ name: string }>({
     text: `select datname as name from pg_database
            where datname = substring(current_database() from '^(.+_)order$') || 'webhook' and has_database_privilege(oid, 'connect')`,
   });
-  if (!sibling) return;
+  if (!sibling) return [];
   const webhooks = new ServiceDatabase('webhook', Object.assign(new URL(orderUrl), { pathname: `/${sibling.name}` }).href, 1);
   try {
-    await expectEmptyQueues(webhooks, broker);
+    const held = await webhooks.queryOptional<Lengths[number]>({
+      text: 'select consumer as queue, count(*)::int as ready from eventing.held_subjects group by consumer',
+    });
+    return [...held, ...(await readStored(webhooks))];
   } finally {
     await webhooks.close();
   }
-};
-
-const expectEmptyQueues = async (webhooks: ServiceDatabase, broker: Sources['broker']): Promise<void> => {
-  if ((await webhooks.consumers()).length === 0) return;
-  // A bus in this process has no queues for a service that does not run.
-  const queues = await readQueues(broker instanceof RabbitMqBroker ? broker : undefined, [webhooks]);
-  // The queues do not count held events. In a shared database, the erasure reaches those.
-  const held = (await webhooks.isShared())
-    ? []
-    : await webhooks.queryOptional<{ queue: string }>({ text: 'select distinct consumer as queue from eventing.held_subjects' });
-  const filled = [...new Set([...held, ...queues.filter(({ ready }) => ready > 0)].map(({ queue }) => queue))];
-  if (filled.length > 0)
-    throw blocked(
-      `Webhooks are turned off, but undelivered ones may be about the user: ${listOf(filled)}. Set WEBHOOK_URL again for the erasure, or delete them as the guide Webhooks describes.`,
-    );
 };

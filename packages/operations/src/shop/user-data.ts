@@ -79,9 +79,9 @@ export const eraseUser = async (
       `These orders are not finished, or their payments are open: ${listOf(open)}. Deliver or cancel each, close its returns, and settle its invoice, refunds and disputes.`,
     );
   await expectWebhookHasStarted(databases);
-  await expectNoFormerWebhooks(sources, orderUrl);
   await expectNoRebuild(databases);
   await expectNoDeadLetters(userId, ids, sources);
+  await expectNoFormerWebhooks(sources, orderUrl);
   await expectNoRefusedEvents(ids, databases);
   await expectAllHandled(ids, sources);
   await expectNoNewEvents(ids, databases);

@@ -4,6 +4,7 @@ import { grantedVoucherResponse, heldSubjectList, orderResponse, type UserExport
 import { otherStreams } from '@ordermill/order-core/operations';
 import { HttpServer } from '@ordermill/service-kit';
 import { databaseOfService, until } from '@ordermill/testbed';
+import { connect } from 'amqplib';
 import { expect } from 'chai';
 import { atEnd, cleanUp } from '../support/clean-up.js';
 import { type Client, clientOf } from '../support/client.js';
@@ -280,7 +281,7 @@ describe('Personal data', () => {
     expect((await exportOf('bob')).vouchers).to.have.length(1);
   });
 
-  it('is not erased while a dead letter has it', async () => {
+  it('is not erased while a dead letter or the queue of former webhooks has it', async () => {
     await query(
       'payment',
       `
@@ -302,6 +303,22 @@ describe('Personal data', () => {
     );
     await expectBlocked(new RegExp(`Redrive or discard these dead letters first: ${letter}`));
     await system.ordermill('dead-letters', 'discard', String(letter), '--yes');
+
+    // What a shop leaves behind if it only removes WEBHOOK_URL.
+    const connection = await connect(system.brokerUrl);
+    const channel = await connection.createConfirmChannel();
+    const { queue } = await channel.assertQueue('ordermill.webhook.deliveries');
+    try {
+      channel.sendToQueue(queue, Buffer.from('Zoelie'));
+      await channel.waitForConfirms();
+      await until(
+        async () => (await erase()).text(),
+        (answer) => answer.includes(`undelivered ones may be about the user: ${queue}.`),
+      );
+    } finally {
+      await channel.deleteQueue(queue);
+      await connection.close();
+    }
     await until(
       () => letTimePass().then(erase),
       ({ ok }) => ok,
