@@ -40,7 +40,7 @@ describe('Stripe Checkout', () => {
       'allowed_payment_method_types[0]': 'card',
       success_url: `${PUBLIC_URL}/orders/${id}`,
     });
-    const page = { url: session.url, expiresAt: new Date(session.expires_at * 1_000).toISOString() };
+    const page = { url: session.url, expiresAt: new Date(session.expires_at * 1_000).toISOString(), orderId: id };
     for (const { body } of answers) expect(body).to.deep.equal(page);
   });
 
