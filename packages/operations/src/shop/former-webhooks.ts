@@ -2,20 +2,22 @@
 import { RabbitMqBroker } from '@ordermill/console';
 import { readQueues, ServiceDatabase, type Sources } from '@ordermill/console/internal';
 import type { QueueResponse } from '@ordermill/contracts/library';
+import { webhookQueue } from '@ordermill/service-kit';
 import { blocked, listOf } from './erasure-checks.js';
 
 /** Throws `erasure_blocked` if webhooks are turned off, and some were never delivered. `orderUrl` is the database of the order service. */
 export const expectNoFormerWebhooks = async ({ databases, broker }: Sources, orderUrl: string | undefined): Promise<void> => {
   const orders = databases.find(({ service }) => service === 'order');
-  if (!orders || orderUrl === undefined || databases.some(({ service }) => service === 'webhook')) return;
+  if (!orders || orderUrl === undefined || databases.some(({ service }) => service === webhookQueue.service)) return;
   const stored = (await orders.isShared())
-    ? await readStored(orders.forService('webhook'))
+    ? await readStored(orders.forService(webhookQueue.service))
     : await readSeparateDatabase(orders, orderUrl);
-  const onBroker = broker instanceof RabbitMqBroker ? await broker.lengths('webhook.deliveries', []) : [];
+  const onBroker =
+    broker instanceof RabbitMqBroker ? await broker.lengths(`${webhookQueue.service}.${webhookQueue.consumer}`, []) : [];
   const filled = new Set([...stored, ...onBroker].filter(({ ready }) => ready > 0).map(({ queue }) => queue));
   if (filled.size > 0)
     throw blocked(
-      `Webhooks are turned off, but undelivered ones may be about the user: ${listOf([...filled])}. Set WEBHOOK_URL again. To be rid of them, then turn webhooks off as the guide Webhooks describes.`,
+      `Webhooks are turned off, but undelivered ones may be about the user: ${listOf([...filled])}. Set WEBHOOK_URL again. The guide Webhooks says how to delete them.`,
     );
 };
 
@@ -29,10 +31,12 @@ const readSeparateDatabase = async (orders: ServiceDatabase, orderUrl: string): 
   // The databases of a shop are named PREFIX_SERVICE.
   const [sibling] = await orders.query<{ name: string }>({
     text: `select datname as name from pg_database
-           where datname = substring(current_database() from '^(.+_)order$') || 'webhook' and has_database_privilege(oid, 'connect')`,
+           where datname = substring(current_database() from '^(.+_)order$') || $1::text and has_database_privilege(oid, 'connect')`,
+    values: [webhookQueue.service],
   });
   if (!sibling) return [];
-  const webhooks = new ServiceDatabase('webhook', Object.assign(new URL(orderUrl), { pathname: `/${sibling.name}` }).href, 1);
+  const url = Object.assign(new URL(orderUrl), { pathname: `/${sibling.name}` });
+  const webhooks = new ServiceDatabase(webhookQueue.service, url.href, 1);
   try {
     const held = await webhooks.queryOptional<Lengths[number]>({
       text: 'select consumer as queue, count(*)::int as ready from eventing.held_subjects group by consumer',
