@@ -1,7 +1,7 @@
 export { type DatabaseClient, type Loan, type Statement, TransactionRequiredError } from './core/database-client.js';
 export type { ConnectionEvents, OwnConnection, Queryable, TransactionOptions } from './core/database-client.js';
 export type { ErrorContext } from './core/errors.js';
-export type { CloudEvent, Extensions } from './core/event.js';
+export type { CloudEvent, Extensions, VersionedSchema } from './core/event.js';
 export type { ExtensionValue, ExtensionValues, NewExtensions, WithExtensions } from './core/extensions.js';
 export { createEventing, Eventing, type StrictEventing } from './eventing.js';
 export type { Middleware, MiddlewareCall } from './engine/middleware.js';

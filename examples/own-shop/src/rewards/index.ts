@@ -25,7 +25,7 @@ class CreateDeliveries1770000000000 implements MigrationInterface {
 export const rewards = defineTypeOrmService({
   name: 'rewards',
   migrations: [CreateDeliveries1770000000000],
-  events: { [rewardEarned.type]: rewardEarned.data },
+  events: { [rewardEarned.type]: rewardEarned },
 
   adapters: (get, eventing) => {
     const ids = get(IdGenerator);

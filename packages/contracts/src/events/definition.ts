@@ -62,14 +62,10 @@ export const defineEvent = <const Type extends string, Schema extends z.ZodType,
   type: Type,
   data: Schema,
   { description, version = 1, upcasters = {}, consumers = [], formerConsumers = [] }: Options<Consumer>,
-): EventDefinition<Type, Schema> & { readonly consumers: readonly Consumer[] } => ({
-  type,
-  description,
-  source: `/${type.split('.')[0] ?? ''}`,
-  version,
-  data,
-  subject: orderId,
-  upcasters,
-  consumers,
-  formerConsumers,
-});
+): EventDefinition<Type, Schema> & { readonly consumers: readonly Consumer[] } => {
+  const source = `/${type.split('.')[0] ?? ''}` as const;
+  const definition = { type, description, source, version, data, subject: orderId, upcasters, consumers, formerConsumers };
+  // If a service lists only `definition.data` in its `events`, @ordermill/eventing finds the version here. Types can share a schema.
+  if (version > 1) Object.defineProperty(data, Symbol.for(`ordermill.event:${type}`), { value: definition, configurable: true });
+  return definition;
+};

@@ -19,7 +19,6 @@ import { findPendingHandlers, handleWithoutTransaction, recordThroughOutage, who
 /** What the consumers of a service share. */
 export interface HandlerService<Tx> extends CallService<Tx> {
   readonly service: string;
-  readonly namespace: string;
   /** Throws while the service runs. */
   readonly checkStopped: () => void;
   readonly onError: OnError;
@@ -40,7 +39,9 @@ export class HandlerList<Tx> {
     /** The types of the timers that are deadlines for events. See `CatchUp`. */
     readonly deadlineTypes: readonly string[] = [],
   ) {
-    this.invoker = new HandlerInvoker(name, shared);
+    // With the exchange of another namespace, the consumer receives that namespace's events, such as those of a shop.
+    const namespace = options.exchange?.replace(/\.events$/, '') ?? shared.namespace;
+    this.invoker = new HandlerInvoker(name, { ...shared, namespace });
   }
 
   get patterns(): readonly string[] {

@@ -1,5 +1,14 @@
 import { readAttributes } from './attributes.js';
-import { type Catalog, type CloudEvent, dataSchemaOf, type EventDefinition, ownerOf, upcast, versionOf } from './event.js';
+import {
+  type Catalog,
+  type CloudEvent,
+  dataSchemaOf,
+  type EventDefinition,
+  ownerOf,
+  upcast,
+  type VersionedSchema,
+  versionOf,
+} from './event.js';
 import { toMessage } from './thrown.js';
 import { isNestedTooDeep, maxNesting, type Schema, validateNow } from './validation.js';
 
@@ -74,27 +83,30 @@ export const decodeEvent = (catalog: Catalog, body: Uint8Array): CloudEvent => {
   const definition = definitionIn(catalog, event.type);
   if (!definition) throw new UnreadableMessage('unknown_type', `no definition of "${event.type}"`);
   if (definition.subject) check('subject', definition.subject, event.subject);
-  return {
-    ...event,
-    dataschema: dataSchemaOf(definition.type, definition.version),
-    data: readData(definition, versionOf(event.dataschema, definition.version), event.data),
-  };
+  const newest = upcastEvent(definition, event);
+  return { ...newest, data: check(`data of ${event.type}`, definition.data, newest.data) };
 };
 
 const definitionIn = (catalog: Catalog, type: string): EventDefinition | undefined =>
   Object.hasOwn(catalog, type) ? catalog[type] : undefined;
 
-const readData = (definition: EventDefinition, version: number, data: unknown): unknown => {
-  if (version > definition.version)
-    throw new UnreadableMessage('unknown_type', `${definition.type} v${version} is newer than v${definition.version}`);
-  let newest: unknown;
+/**
+ * Converts an event to the newest version of its type, without validating it. An event that names no version counts as the newest. Throws
+ * UnreadableMessage for a newer version (`unknown_type`), and if an upcaster is missing or fails.
+ */
+export const upcastEvent = (schema: VersionedSchema, event: CloudEvent): CloudEvent => {
+  const { type } = event;
+  const version = versionOf(event.dataschema, schema.version);
+  if (version > schema.version)
+    throw new UnreadableMessage('unknown_type', `${type} v${version} is newer than v${schema.version}`);
   try {
-    newest = upcast(definition, version, data);
+    // An upcaster may change its argument, and the next attempt needs the original.
+    const data = version === schema.version ? event.data : upcast({ ...schema, type }, version, structuredClone(event.data));
+    return { ...event, dataschema: dataSchemaOf(type, schema.version), data };
   } catch (error) {
-    const message = `data of ${definition.type} v${version} cannot be converted to v${definition.version}`;
+    const message = `data of ${type} v${version} cannot be converted to v${schema.version}`;
     throw new UnreadableMessage('invalid', message, { cause: error });
   }
-  return check(`data of ${definition.type}`, definition.data, newest);
 };
 
 const check = (what: string, schema: Schema, value: unknown): unknown => {

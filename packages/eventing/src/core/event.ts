@@ -11,7 +11,7 @@ export interface Extensions {}
  * An event in the CloudEvents 1.0 format, with the extensions that Ordermill sets.
  *
  * @remarks
- * In an event-sourced service, `data` and `dataschema` are upcast to the newest version when the event is decoded.
+ * If the service knows a newer version of the type, a handler receives `data` and `dataschema` upcast to that version.
  */
 // oxlint-disable-next-line typescript/no-generated-empty-object-type -- applications add to Extensions
 export interface CloudEvent<Data = unknown> extends Readonly<Partial<Extensions>> {
@@ -51,15 +51,22 @@ export interface DomainEvent {
   readonly data: object;
 }
 
+/** The schema of an event type whose data has changed, with the functions that convert older events. */
+export interface VersionedSchema {
+  /** The schema of the newest version. */
+  readonly data: Schema;
+  /** The newest version, counted from 1. New events and timers get this version. */
+  readonly version: number;
+  /** `upcasters[n]` turns data of version n into version n + 1. */
+  // oxlint-disable-next-line typescript/no-explicit-any -- an upcaster says what it expects
+  readonly upcasters: Readonly<Record<number, (data: any) => unknown>>;
+}
+
 /** What eventing needs to know of an event type; a service's contracts satisfy it. */
-export interface EventDefinition {
+export interface EventDefinition extends VersionedSchema {
   readonly type: string;
   /** CloudEvents `source`, such as `/order`. */
   readonly source: string;
-  readonly version: number;
-  readonly data: Schema;
-  /** `upcasters[n]` turns data of version n into version n + 1. */
-  readonly upcasters: Readonly<Record<number, (data: unknown) => unknown>>;
   /** Schema of the subject; without it any subject is valid. */
   readonly subject?: Schema<unknown, string>;
   /** Services with a queue that receives the event. */
@@ -105,7 +112,7 @@ export const versionOf = (dataschema: string, otherwise: number): number =>
   Number(/\/v(\d+)$/.exec(dataschema)?.[1] ?? otherwise);
 
 /** Converts data of an older version to the newest. Throws RangeError when a step is missing or the version is newer than the definition. */
-export const upcast = (definition: EventDefinition, version: number, data: unknown): unknown => {
+export const upcast = (definition: VersionedSchema & { readonly type: string }, version: number, data: unknown): unknown => {
   if (version > definition.version)
     throw new RangeError(`${definition.type} v${version} is newer than v${definition.version}, the newest known here`);
   let newest = data;

@@ -1,18 +1,18 @@
-import type { CloudEvent } from '../core/event.js';
+import type { CloudEvent, VersionedSchema } from '../core/event.js';
+import type { EventSchemas } from '../core/event-types.js';
 import type { NewExtensions, WithExtensions } from '../core/extensions.js';
 import type { MessageProperties } from '../core/ports.js';
 import type { OutputOf, Schema } from '../core/validation.js';
 import type { Middleware } from './middleware.js';
 
-/** Schemas of event data by event type. */
-export type EventSchemas = Readonly<Record<string, Schema>>;
+export type { EventSchemas };
 
 /** The type of the option `events`. */
 export type Schemas = EventSchemas | undefined;
 /** The schema of an event type, or undefined if it has none. */
 export type SchemaOf<Events extends Schemas, Type extends string> = Events extends EventSchemas
   ? Type extends keyof Events
-    ? Events[Type]
+    ? Extract<Events[Type], Schema> | Extract<Events[Type], VersionedSchema>['data']
     : undefined
   : undefined;
 /** The type of `event.data` in a handler: the output of the schema, or `any` without a schema. */
@@ -126,7 +126,10 @@ export interface ConsumerOptions extends HandlingOptions {
   readonly transaction?: boolean | undefined;
   /** The maximum number of events in one call of an `onBatch` handler: 1 to 10,000. Default 100. */
   readonly batchSize?: number | undefined;
-  /** Each batch contains only events with equal values for these extensions, such as `['tenant']`. */
+  /**
+   * The extensions that must be equal within a batch, such as `['tenant']`. With `[]`, a batch mixes all events. Default: every
+   * extension, apart from those that the library sets.
+   */
   readonly batchBy?: readonly string[] | undefined;
   /**
    * If true, events with the same source and subject take effect in the order in which they were published. Default false.

@@ -3,9 +3,7 @@ import type { CloudEvent } from '../core/event.js';
 import type { EventTypes } from '../core/event-types.js';
 import { type WithExtensions, withGivenId } from '../core/extensions.js';
 import { isPromise } from '../core/realms.js';
-import { toText } from '../core/thrown.js';
 import { matchesTopic } from '../core/topics.js';
-import { validate } from '../core/validation.js';
 import type { Attempt } from './attempt.js';
 import type { HandlerScope, KeyGuard } from './handler-scope.js';
 import { type Middleware, type MiddlewareCall, SetUps, throughMiddleware, type Transaction } from './middleware.js';
@@ -14,6 +12,7 @@ import { type Middleware, type MiddlewareCall, SetUps, throughMiddleware, type T
 export interface CallService<Tx> {
   readonly scope: HandlerScope<Tx>;
   readonly types: EventTypes;
+  readonly namespace: string;
   /** In the order in which it was added. An entry without `consumer` applies to all consumers. */
   readonly middleware: { readonly middleware: Middleware<Tx>; readonly consumer?: string }[];
 }
@@ -79,10 +78,10 @@ export class HandlerInvoker<Tx> {
     );
   }
 
-  /** Finds the handlers of an event, and validates its data. Returns a promise only if the type has a schema. */
+  /** Finds the handlers of an event, and upcasts and validates its data. Returns a promise only if the type has a schema. */
   prepare(read: CloudEvent, handlers = this.matching(read)): Prepared | Promise<Prepared> {
     const event = withGivenId(read);
-    const { types } = this.service;
+    const { types, namespace } = this.service;
     const { type } = event;
     if (handlers.length === 0 && this.ignored.some((pattern) => matchesTopic(pattern, type))) return { event, handlers };
     if (handlers.length === 0 || !types.allows(type))
@@ -90,14 +89,8 @@ export class HandlerInvoker<Tx> {
         'unknown_type',
         `no handler for "${type}" in this instance; all instances of a service need the same handlers`,
       );
-    const schema = types.schemaOf(type);
-    if (!schema) return { event, handlers };
-    return validate(schema, event.data).then(
-      (data) => ({ event: { ...event, data }, handlers }),
-      (error: unknown) => {
-        throw new UnreadableMessage('invalid', `data of ${type}: ${toText(error)}`, { cause: error });
-      },
-    );
+    if (!types.schemaOf(type)) return { event, handlers };
+    return types.read(event, namespace).then((checked) => ({ event: checked, handlers }));
   }
 
   /** Calls all handlers that match an event or a batch, in one transaction. */

@@ -7,6 +7,8 @@ type NamedStatement = Statement & { readonly name: string };
 interface OutboxEvent {
   readonly id: string;
   readonly type: string;
+  /** Default 1. */
+  readonly version?: number | undefined;
   readonly subject: string;
   readonly time: string;
   readonly data: object;
@@ -43,16 +45,16 @@ const afterLockingSubject = `pg_advisory_xact_lock(hashtextextended($1::text || 
 /** A single event has its own statement, which takes half the time of `insertAll` on a connection that keeps no plans. */
 const insertOne = (
   service: string,
-  { id, type, subject, time, data, metadata }: OutboxEvent,
+  { id, type, version = 1, subject, time, data, metadata }: OutboxEvent,
   forgotten: string,
 ): NamedStatement => ({
   name: 'append-event',
   text: `
     insert into eventing.event_log (service, id, type, schema_version, subject, time, data, metadata)
-    select $1::text, $2::text, $3::text, 1, $4::text, $5::text::timestamptz, $6::text::jsonb, $7::text::jsonb
+    select $1::text, $2::text, $3::text, $8::text::integer, $4::text, $5::text::timestamptz, $6::text::jsonb, $7::text::jsonb
     where ${isOpen} and ${afterLockingSubject}
     returning pg_current_xact_id()::text as xid, ${forgotten} as forgotten`,
-  values: [service, id, type, subject, time, JSON.stringify(data), JSON.stringify(metadata)],
+  values: [service, id, type, subject, time, JSON.stringify(data), JSON.stringify(metadata), `${version}`],
 });
 
 /**
@@ -63,13 +65,14 @@ const insertAll = (service: string, events: readonly OutboxEvent[], forgotten: s
   text: `
       with event as (
         select * from rows from (jsonb_to_recordset($2::text::jsonb) as
-          (id text, type text, subject text, time text, data jsonb, metadata jsonb)) with ordinality as row (id, type, subject, time, data, metadata, place)),
+          (id text, type text, version integer, subject text, time text, data jsonb, metadata jsonb))
+          with ordinality as row (id, type, version, subject, time, data, metadata, place)),
       locked as materialized (
         select count(pg_advisory_xact_lock(key)) as subjects
         from (select distinct hashtextextended($1::text || ' ' || subject, 0) as key from event order by key) subject),
       written as (
         insert into eventing.event_log (service, id, type, schema_version, subject, time, data, metadata)
-        select $1::text, id, type, 1, subject, time::timestamptz, data, metadata
+        select $1::text, id, type, coalesce(version, 1), subject, time::timestamptz, data, metadata
         from locked, event where subjects > 0 and ${isOpen} order by place returning ${forgotten})
       select pg_current_xact_id()::text as xid from written having count(*) > 0`,
   values: [service, JSON.stringify(events)],

@@ -1,6 +1,6 @@
 import type { NewEvent, NewTimer, NewTimerIn } from '../consumers/new-events.js';
 import type { DatabaseClient } from '../core/database-client.js';
-import { causationOf, newId } from '../core/event.js';
+import { causationOf, dataSchemaOf, newId } from '../core/event.js';
 import type { EventTypes } from '../core/event-types.js';
 import { addExtensions, type ExtensionValues } from '../core/extensions.js';
 import { currentTrace } from '../core/tracing.js';
@@ -27,6 +27,8 @@ interface WriterOptions<Tx> {
 
 /** A copy of an event as it was at the call. */
 interface Checked extends Pick<NewEvent, 'type' | 'subject' | 'data' | 'eventId' | 'correlationId'> {
+  /** Default 1. */
+  readonly version?: number;
   readonly extensions: ExtensionValues | undefined;
 }
 
@@ -46,9 +48,10 @@ export class Writer<Tx> {
     const usual = { source: `/${service}`, actor: service, ...this.flow() };
     if (clock.mayBeBehind) await this.followClock(tx);
     const time = clock.now().toISOString();
-    const rows = checked.map(({ type, subject, data, eventId = newId(), correlationId = usual.correlationid, extensions }) => {
+    const rows = checked.map((event) => {
+      const { type, version, subject, data, eventId = newId(), correlationId = usual.correlationid, extensions } = event;
       const metadata = { ...usual, correlationid: correlationId, ...(extensions && { extensions }) };
-      return { id: eventId, type, subject, time, data, metadata };
+      return { id: eventId, type, version, subject, time, data, metadata };
     });
     const mayRepeatIds = checked.some(({ eventId }) => eventId !== undefined);
     const transactionId = await appendToOutbox(database, tx, service, rows, mayRepeatIds).catch(explainMissingSchema);
@@ -60,7 +63,7 @@ export class Writer<Tx> {
     const { key, inMs, consumer: name } = timer;
     const { clock } = this.options;
     const at = checkTimer(timer);
-    const { eventId, correlationId, extensions, ...event } = await this.check(timer, this.commonExtensions());
+    const { eventId, correlationId, extensions, version = 1, ...event } = await this.check(timer, this.commonExtensions());
     if (clock.mayBeBehind) await this.followClock(tx);
     // Rows are stored in the database's time, so a given `at` loses the offset by which tests have moved the clock. `inMs` never had it.
     const due = new Date(at.getTime() - (inMs === undefined ? clock.offsetMs : 0));
@@ -69,6 +72,7 @@ export class Writer<Tx> {
       ...extensions,
       ...(correlationId && { correlationid: correlationId }),
       ...(eventId && { eventid: eventId }),
+      ...(version > 1 && { dataschema: dataSchemaOf(event.type, version) }),
     };
     const keepsExisting = timer.ifExists === 'keep';
     await this.setTimer(
@@ -109,7 +113,7 @@ export class Writer<Tx> {
     const extensions = addExtensions('extensions', own, common);
     const { type, subject, data } = await checkEvent(event, types.schemaOf, namespace);
     types.check(type);
-    return { type, subject, data, eventId, correlationId, extensions };
+    return { type, version: types.versionOf(type), subject, data, eventId, correlationId, extensions };
   }
 
   private followClock(tx: Tx): Promise<void> {

@@ -22,7 +22,7 @@ export interface ServiceExtension<Settings = unknown, Events extends Catalog = N
   readonly settings?: z.ZodType<Settings>;
   /**
    * Definitions of events that the shop does not know, by type. An event's subject must be a UUID, and only the service that its
-   * type begins with may publish it. That service declares the same schema, as in `events: { 'warehouse.packed': packed.data }`.
+   * type begins with may publish it. That service lists the same definition, as in `events: { 'warehouse.packed': packed }`.
    */
   readonly catalog?: Events;
   /** TypeORM migrations of the service's database. Their class names must end in a timestamp, as in `Notes1770000000000`. */

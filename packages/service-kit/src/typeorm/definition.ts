@@ -41,8 +41,8 @@ export interface TypeOrmServiceDefinition<Settings = unknown, Events extends Eve
   readonly settings?: z.ZodType<Settings>;
   /**
    * Schemas of the events that the service publishes or handles, by type. The shop's events are known already. The schemas
-   * validate the data, and type it in handlers. A type that is not listed is published with a warning in the log, unless it is
-   * the service's approval or rejection.
+   * validate the data, and type it in handlers. A value can also be the result of `defineEvent`, with its version and upcasters.
+   * A type that is not listed is published with a warning in the log, unless it is the service's approval or rejection.
    */
   readonly events?: Events;
   /**

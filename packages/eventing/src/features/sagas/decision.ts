@@ -152,7 +152,7 @@ export class Decision<Tx> {
   }
 
   #checkEvent(type: string, data: object): Promise<SagaEvent> {
-    const checked = this.#rules.check({ type, subject: this.subject, data }).then((event) => ({ type, data: event.data }));
+    const checked = this.#rules.check({ type, subject: this.subject, data });
     // `gather` reports the error later. Until then, it must not count as an unhandled rejection.
     checked.catch(() => undefined);
     return checked;
