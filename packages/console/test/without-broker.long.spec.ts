@@ -12,7 +12,7 @@ describe('The console for a service without RabbitMQ', () => {
     const pool = new pg.Pool({ connectionString: url });
     const database = fromPg(pool);
     const namespace = 'unbrokered';
-    const eventing = createEventing({ service: 'depot', namespace, database, onError: () => undefined });
+    const eventing = createEventing({ service: 'depot', namespace, database, broker: 'memory', onError: () => undefined });
     const broken = new Set(['a', 'b']);
     const handled: string[] = [];
     eventing.consumer('stock', { ordered: true }).on('stock.*', ({ subject, type }) => {

@@ -19,6 +19,7 @@ import { checkNoneHeld } from './queue/held-subjects.js';
 import type { Clock } from './runtime/clock.js';
 import { hosts } from './runtime/hosts.js';
 import { MissingConsumers } from './runtime/missing-consumers.js';
+import { checkReachable } from './runtime/options.js';
 import { type EventingStatus, readStoredStatus } from './runtime/status.js';
 import { LocalBus } from './transports/in-process/local-bus.js';
 
@@ -69,7 +70,7 @@ export class Lifecycle<Tx> {
     private readonly clock: Clock,
   ) {
     this.statements = setup.options.database;
-    if (!setup.options.broker) this.local = this.joinProcess();
+    if (setup.options.broker === 'memory') this.local = this.joinProcess();
   }
 
   prepare(): Promise<void> {
@@ -145,17 +146,22 @@ export class Lifecycle<Tx> {
   }
 
   private async run(): Promise<Running | undefined> {
-    const { options, consumers, reports } = this.setup;
+    const { options, namespace, consumers, reports } = this.setup;
     const { signal } = this.stopping;
     this.listeners.length = 0;
     const hasEmptyBroker = 'broker' in options && !options.broker;
     if (hasEmptyBroker && process.env['NODE_ENV'] === 'production')
       reports.onError(
-        new Error('broker is empty, so events reach only services in this process. Is its environment variable set?'),
+        new Error('broker is empty, so events reach only services in this database. Is its environment variable set?'),
       );
     const host = hosts.get(this.eventing);
     host?.onClock?.(this.clock);
     host?.onConsumers(consumers.map(({ handlers }) => handlers));
+    checkReachable(
+      options,
+      namespace,
+      consumers.flatMap(({ handlers }) => handlers.patterns),
+    );
     const listen = listenOf(options);
     let running: Running | undefined;
     try {
@@ -163,7 +169,7 @@ export class Lifecycle<Tx> {
       // The first consumer is the default one, which cannot be ordered.
       for (const { name, handlers } of consumers.slice(1))
         if (!handlers.options.ordered && handlers.patterns.length > 0)
-          await checkNoneHeld(withDeadlines(untilAborted(options.database, signal)), name, Boolean(options.broker));
+          await checkNoneHeld(withDeadlines(untilAborted(options.database, signal)), name, options.broker !== 'memory');
       signal.throwIfAborted();
       running = this.open(listen, signal);
       const { runtime } = running;
@@ -223,7 +229,7 @@ export class Lifecycle<Tx> {
     const { encode, broker, reportUnrouted = true } = options;
     const onUnrouted = (event: CloudEvent): void => {
       this.runtime?.countUnrouted();
-      if (reportUnrouted) reports.onUnrouted(event, Boolean(broker));
+      if (reportUnrouted) reports.onUnrouted(event, broker !== 'memory');
     };
     return { encode, onUnrouted, onError: (error) => reports.report(error, { part: 'broker' }) };
   }

@@ -40,7 +40,7 @@ const inTransaction = async <Result>(pool: pg.Pool, work: (tx: pg.PoolClient) =>
 
 export const describeEventing = (transport: 'within a process' | 'on RabbitMQ') =>
   describe(`createEventing, ${transport}`, () => {
-    let broker: string | undefined;
+    let broker = 'memory';
     let pool: pg.Pool;
     const opened: { stop(): Promise<void> }[] = [];
     const handled: CloudEvent<Record<string, unknown>>[] = [];

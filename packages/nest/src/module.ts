@@ -81,9 +81,9 @@ const logError = (error: unknown): void => logger.error((error as Partial<Error>
 
 /** Registers handlers on a second service that never starts, so that they are still validated and sagas can still be read. */
 const withoutConsumers = (eventing: Eventing<unknown>, options: EventingOptions<unknown, undefined>): Eventing<unknown> => {
-  // Without a broker, other services in this process would wait for this one to start. Unknown options were already reported by the first service.
-  // oxlint-disable-next-line typescript/prefer-nullish-coalescing -- an empty text is no broker
-  const dormant = createEventing({ ...options, broker: options.broker || 'postgres', onError: () => undefined });
+  // With queues in memory, other services in this process would wait for this one to start. Unknown options were already reported by the first service.
+  const broker = options.broker === 'memory' ? 'postgres' : options.broker;
+  const dormant = createEventing({ ...options, broker, onError: () => undefined });
   const forward =
     (method: 'on' | 'cron' | 'consumer' | 'saga') =>
     (...args: unknown[]): unknown => {

@@ -33,7 +33,7 @@ export const openTeam = async (): Promise<Team> => {
         service: 'billing',
         namespace,
         database,
-        ...(broker && { broker }),
+        broker: broker ?? 'memory',
         onError: () => undefined,
       });
       closing.push(() => eventing.stop());

@@ -15,7 +15,8 @@ interface LogPublisherOptions {
   readonly bus: EventBus;
   readonly tables?: TableBus | undefined;
   readonly signal: LogSignal;
-  readonly mayPublish: () => Promise<boolean>;
+  readonly mayPublish: (page: LogPage) => Promise<boolean>;
+  readonly revision: ((parameter: Parameter) => string) | undefined;
   /** Milliseconds until the relay must have stopped; Infinity while it runs. */
   readonly timeLeft: () => number;
   /** Called when the stored checkpoint has moved, or when nothing waits for the relay. */
@@ -106,7 +107,7 @@ export class LogPublisher {
       this.isFull = room === 0;
       if (!this.read.next) isLastRead = timeLeft() < Infinity;
       const page = await this.readNext(room);
-      if (page.entries.length > 0 && !(await mayPublish())) return;
+      if (page.entries.length > 0 && !(await mayPublish(page))) return;
       await this.refusals.store();
       if (room > 0) {
         // `held` has the positions of the entries that must wait behind a refused event of their subject.
@@ -161,7 +162,7 @@ export class LogPublisher {
       after: this.read,
       limit,
       skipsInternal: true,
-      beside: this.options.tables?.revision,
+      beside: this.options.revision,
       shouldContinue: () => timeLeft() > 0,
       ...(isRenewalDue ? { also } : {}),
     };

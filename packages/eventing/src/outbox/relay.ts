@@ -3,10 +3,11 @@ import { keepRunning, pausedFor } from '../core/background.js';
 import { messageOf } from '../core/database-client.js';
 import type { EventBus, Problem } from '../core/ports.js';
 import { explainMissingSchema } from '../postgres/schema-errors.js';
+import type { Parameter } from '../postgres/sql.js';
 import { readMark } from './log-mark.js';
 import { LogPublisher } from './log-publisher.js';
 import { LogSignal } from './log-signal.js';
-import { countUnread, type ServiceLog } from './log.js';
+import { countUnread, type LogPage, type ServiceLog } from './log.js';
 import { readStoredRelay } from './relay-checkpoint.js';
 import { Lease, LeaseLost, leaseMs, newLeaderName } from './relay-lease.js';
 import { type Backlog, readRelayStatus } from './relay-status.js';
@@ -17,8 +18,10 @@ export interface RelayOptions {
   readonly bus: EventBus;
   /** Fills the queues in the database. It can be `bus` itself. */
   readonly tables?: TableBus | undefined;
-  /** Asked before taking the lease, and before publishing the events that were read. With false, another process publishes. */
-  readonly mayPublish?: () => Promise<boolean>;
+  /** Asked before taking the lease, and with each page before it is published. With false, the events wait for another process. */
+  readonly mayPublish?: (page?: LogPage) => Promise<boolean>;
+  /** SQL for the text `beside` of each page, which tells whether the subscriptions have changed. Default: that of `tables`. */
+  readonly revision?: ((parameter: Parameter) => string) | undefined;
   /** Called when this process begins to publish. */
   readonly onLead?: () => void;
   /** Called with every failure. The relay continues. */
@@ -133,7 +136,7 @@ export class Relay {
 
   /** Publishes while one lease lasts, and then resolves with true. Resolves with false if it got no lease or may not publish. */
   private async lead(): Promise<boolean> {
-    const { log, bus, tables, mayPublish = always } = this.options;
+    const { log, bus, tables, mayPublish = always, revision = tables?.revision } = this.options;
     const lease = (await mayPublish()) && (await Lease.take(log, this.id));
     if (!lease) {
       this.onProgress();
@@ -143,7 +146,7 @@ export class Relay {
     this.options.onLead?.();
     let isLost = false;
     const { signal, timeLeft, onProgress, onError } = this;
-    const publisher = new LogPublisher({ lease, bus, tables, signal, mayPublish, timeLeft, onProgress, onError });
+    const publisher = new LogPublisher({ lease, bus, tables, signal, mayPublish, revision, timeLeft, onProgress, onError });
     try {
       await publisher.run();
     } catch (error) {

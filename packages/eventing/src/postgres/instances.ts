@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import type { Queryable } from '../core/database-client.js';
 
 // Every running instance of a service has a row in eventing.instances, which its `Presence` keeps up to date.
@@ -11,6 +12,8 @@ export interface Instance {
   readonly consumers: Readonly<Record<string, readonly string[]>>;
   readonly isLeader: boolean;
 }
+
+export const thisProcess: string = randomUUID();
 
 export const heartbeatMs = 10_000;
 

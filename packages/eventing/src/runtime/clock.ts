@@ -129,7 +129,7 @@ export class Clock {
   private get refusal(): string | undefined {
     if (process.env['NODE_ENV'] === 'production') return 'advance() is for tests, and is refused with NODE_ENV=production';
     if (this.options.transport !== 'rabbitmq') return undefined;
-    return "advance() cannot move the time of RabbitMQ: in tests, leave out `broker` or set it to 'postgres'";
+    return "advance() cannot move the time of RabbitMQ: in tests, leave out `broker` or set it to 'memory'";
   }
 }
 

@@ -27,7 +27,7 @@ interface NextDue {
   readonly limitedMs: number;
 }
 
-/** Running services of this process without a broker. */
+/** Running services of this process with queues in memory. */
 const local = new Set<PendingWork>();
 
 /** Finds the work that a service has left, and when it is due. Only `idle()` and `advance` need this, so it serves tests. */
@@ -54,13 +54,13 @@ export class PendingWork {
     this.isRunning = false;
   }
 
-  /** Resolves when no work is left. Without a broker, it waits for this process's services, and on PostgreSQL for the whole namespace. */
+  /** Resolves when no work is left. With queues in memory, it waits for this process's services, and on PostgreSQL for the whole namespace. */
   async idle(): Promise<void> {
     await untilQuiet(async () => {
       if (local.has(this)) return this.lookAtProcess();
       if (this.service.bus === this.service.tables && this.isRunning) return this.lookAtNamespace();
       throw new Error(
-        "idle() needs a service that runs without a broker: call start() first, and leave out `broker` or set it to 'postgres'",
+        "idle() needs a service that runs without RabbitMQ: call start() first, and leave out `broker` or set it to 'memory'",
       );
     });
   }

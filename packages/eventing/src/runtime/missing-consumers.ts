@@ -10,7 +10,6 @@ import { firstRows } from '../postgres/sql.js';
 import { queueTables, readWaitingMs } from '../queue/counts.js';
 import { consumersWithTimers } from '../queue/stored-timers.js';
 import { readQueues } from '../transports/postgres/queues.js';
-import { problemsWithoutBroker } from './presence.js';
 
 /** Longer than a deploy's gap, and than the 9 seconds of a crashed process's claim. */
 const abandonedAfterMs = 15_000;
@@ -64,8 +63,7 @@ export class MissingConsumers {
       if (waiting === 0) return undefined;
       return `Events in the queue ${queue}: ${waiting}. No instance runs their consumer. ${advice} If it is gone for good, delete the queue.`;
     });
-    const missing = (await Promise.all(problems)).flatMap((message) => (message ? { code: 'consumer_missing', message } : []));
-    return [...missing, ...problemsWithoutBroker(instances.filter((instance) => instance.service === service))];
+    return (await Promise.all(problems)).flatMap((message) => (message ? { code: 'consumer_missing', message } : []));
   }
 
   /**

@@ -5,10 +5,19 @@ import { exportMetrics, type GaugeName, type Labels, type Reading } from '../cor
 import type { Problem } from '../core/ports.js';
 import type { Sample } from '../postgres/samples.js';
 import { countQueues, countWaiting, readWaitingMs } from '../queue/counts.js';
+import type { Coverage } from './coverage.js';
 import { MissingConsumers } from './missing-consumers.js';
 import type { ServiceParts } from './parts.js';
+import type { Precedence } from './precedence.js';
 import type { Presence } from './presence.js';
 import { readStoredStatus } from './status.js';
+
+/** The parts that know of other instances. */
+interface Peers {
+  readonly presence: Presence | undefined;
+  readonly precedence: Precedence;
+  readonly coverage: Coverage | undefined;
+}
 
 const timeoutsMs = { queueLength: 1_000, gauge: 1_500, findProblems: 3_000 };
 
@@ -25,7 +34,7 @@ export class Monitor {
 
   constructor(
     private readonly service: ServiceParts,
-    private readonly presence: Presence | undefined,
+    private readonly peers: Peers,
   ) {
     const names = service.consumers.filter(({ hasHandlers }) => hasHandlers).map(({ definition }) => definition.name);
     this.missing = new MissingConsumers(service.log, service.namespace, names, service.bus);
@@ -35,13 +44,16 @@ export class Monitor {
   problems(): readonly Problem[] {
     const { bus, consumers, loop, relay } = this.service;
     const ofConsumers = consumers.flatMap(problemsOf);
-    const ofPresence = this.presence?.problems ?? [];
-    return [...(bus.problems?.() ?? []), ...ofConsumers, ...loop.problems(), ...relay.problems(), ...ofPresence];
+    const { presence, precedence, coverage } = this.peers;
+    const whyWaiting = precedence.isYielding ? precedence.problems : (coverage?.problems() ?? []);
+    const ofPeers = [...(presence?.problems ?? []), ...whyWaiting];
+    return [...(bus.problems?.() ?? []), ...ofConsumers, ...loop.problems(), ...relay.problems(), ...ofPeers];
   }
 
   /** Like `problems`, but first looks for work that is waiting elsewhere. `readStoredStatus` finds the remaining problems. Never rejects. */
   async findProblems(): Promise<readonly Problem[]> {
-    const looking = Promise.all([this.missing.problems().catch(() => []), this.lookForBacklog()]);
+    const refreshing = Promise.allSettled([this.peers.coverage?.refresh()]);
+    const looking = Promise.all([this.missing.problems().catch(() => []), this.lookForBacklog(), refreshing]);
     const [missing] = await withDeadline(looking, timeoutsMs.findProblems, () => [[]] as const);
     return [...this.problems(), ...missing];
   }

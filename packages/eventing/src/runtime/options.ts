@@ -19,12 +19,13 @@ import {
   tolerated,
   wholeNumber,
 } from '../core/checks.js';
+import { isVersioned } from '../core/event-types.js';
 import type { DatabaseClient } from '../core/database-client.js';
 import type { ErrorContext } from '../core/errors.js';
 import type { CloudEvent } from '../core/event.js';
 import type { NewExtensions } from '../core/extensions.js';
 import { isDate } from '../core/realms.js';
-import { checkService, checkText, InvalidValue } from '../core/validation.js';
+import { checkService, checkText, InvalidValue, reservedFor } from '../core/validation.js';
 import type { ConsumerOptions, EventSchemas, HandlingOptions } from '../engine/consumer-types.js';
 import type { EncodedMessage } from '../transports/rabbitmq/encode.js';
 import type { Topology } from '../transports/rabbitmq/topology.js';
@@ -40,8 +41,8 @@ export interface EventingOptions<Tx, Events extends EventSchemas | undefined> ex
   /** An adapter for your database client, such as `fromPg(pool)`. */
   readonly database: DatabaseClient<Tx>;
   /**
-   * How events reach other services. Pass `'postgres'` for queues in the service's database, or the URL of RabbitMQ. For a cluster,
-   * pass several URLs as an array or separated by commas. Without a broker, events only reach services in this process.
+   * Where events wait for their handlers. The default, `'postgres'`, has queues in the service's database. For RabbitMQ, pass its URL,
+   * or for a cluster several URLs as an array or separated by commas. With `'memory'`, events reach only services in one process.
    */
   readonly broker?: string | readonly string[] | undefined;
   /**
@@ -60,9 +61,12 @@ export interface EventingOptions<Tx, Events extends EventSchemas | undefined> ex
   readonly tls?: TlsOptions | undefined;
   /** The prefix of the exchange and queue names. The default, `ordermill`, reserves the service names and event types of Ordermill's shop. */
   readonly namespace?: string | undefined;
-  /** Queues to declare and bind before this service publishes, so that events wait for a subscriber that has never run. Needs `broker`. */
+  /** Queues to declare and bind before this service publishes, so that events wait for a subscriber that has never run. Ignored with `broker: 'memory'`. */
   readonly subscribers?: Subscribers | undefined;
-  /** Schemas by event type. They validate and type the data in `publish`, `schedule` and `on`. A type without a schema accepts any JSON object. */
+  /**
+   * Schemas by event type. They validate and type the data in `publish`, `schedule` and `on`. A type without a schema accepts any
+   * JSON object. When the data of a type changes, give it `{ data, version, upcasters }` instead of a plain schema.
+   */
   readonly events?: Events;
   /**
    * If true, a type that is missing from `events` is a compile error, and an `InvalidValue` at run time. A pattern then matches
@@ -175,18 +179,27 @@ export const checkAdvance = (ms: unknown): void => void wholeNumber(0, 36_500 * 
 type BrokerOption = Pick<EventingOptions<unknown, undefined>, 'broker'>;
 
 export const transportOf = ({ broker }: BrokerOption): 'process' | 'postgres' | 'rabbitmq' => {
-  if (!broker) return 'process';
-  return broker === 'postgres' ? broker : 'rabbitmq';
+  if (broker === 'memory') return 'process';
+  return !broker || broker === 'postgres' ? 'postgres' : 'rabbitmq';
 };
 
 /** Undefined without RabbitMQ. */
 export const brokerUrlsOf = ({ broker }: BrokerOption): readonly string[] | undefined =>
-  broker && broker !== 'postgres' ? parseBrokerUrls(broker) : undefined;
+  broker && transportOf({ broker }) === 'rabbitmq' ? parseBrokerUrls(broker) : undefined;
+
+/** Throws InvalidValue if a service that has not chosen its broker handles events of the shop, which never uses queues in PostgreSQL. */
+export const checkReachable = ({ broker }: BrokerOption, namespace: string, patterns: readonly string[]): void => {
+  const ofShop = patterns.find((pattern) => reservedFor(pattern, namespace));
+  if (!broker && ofShop !== undefined)
+    throw new InvalidValue(
+      `broker: ${ofShop} comes from Ordermill's shop, whose events do not reach the default, 'postgres'. Pass the shop's RabbitMQ URL, or 'memory' if the shop runs in this process. If your service is not part of a shop, set the option namespace to a name of your own`,
+    );
+};
 
 /** Throws InvalidValue if an exchange is given with `broker: 'postgres'`, which has no exchanges. */
 const checkExchange = (option: string, options: BrokerOption, { exchange }: { readonly exchange?: string | undefined }): void => {
   if (exchange !== undefined && transportOf(options) === 'postgres')
-    throw new InvalidValue(`${option}: needs RabbitMQ, and broker is 'postgres'`);
+    throw new InvalidValue(`${option}: needs RabbitMQ, or broker: 'memory' in a test, and broker is 'postgres'`);
 };
 
 type Subscriber = Exclude<Subscribers[string], readonly string[]> & { readonly consumer: string };
@@ -212,7 +225,7 @@ export const withSubscribers = (topology: Topology, subscribers: Subscribers = {
 
 const schemas: Check = (option, value) => {
   anObject(option, value);
-  for (const [type, schema] of Object.entries(value as object)) aSchema(`${option}.${type}`, schema);
+  for (const [type, schema] of Object.entries(value as object)) if (!isVersioned(schema)) aSchema(`${option}.${type}`, schema);
 };
 
 const subscriberQueues: Check = (option, value) => {

@@ -1,62 +1,82 @@
-// A guest is an instance of a shop's service that runs inside another application. Without a broker, an event reaches only the
-// process that publishes it. So if a guest took over publishing while the shop is running, the shop's events would go to nobody.
+// An embedded service is one of a shop's services that runs inside another application. Without a broker, its events reach only that
+// application. So it never relays a database whose shop has run with a broker or with other built-in services, even while that shop is
+// down. It also leaves the stored retries and timers to the shop, because it may lack the shop's extensions and settings.
 //
-// Each instance therefore states its reach, and a guest leaves publishing to an instance that reaches further. The guest also
-// leaves the stored retries and timers to that instance, because it may lack the shop's extensions and settings.
-//
-// The reach is stored in the JSON column `schedules` of eventing.instances, because adding a column would lock that table during
-// an update. Its key cannot be the name of a consumer.
-import type { ServiceLog } from '../outbox/log.js';
+// eventing.publishers remembers how the shop has run: the service's own row has its transport, and a row `SERVICE with NAME` names each
+// built-in service that has shared its bus in memory.
+import type { Problem } from '../core/ports.js';
 import { isAlive } from '../postgres/instances.js';
-
-export interface Reach {
-  readonly hasBroker: boolean;
-  /** How many of the shop's built-in services run in the process. */
-  readonly services: number;
-}
+import type { RuntimeContext } from './parts.js';
 
 export interface PrecedenceOptions {
-  readonly reach: Reach;
-  readonly isGuest: boolean;
-  /** Called each time that a guest begins to leave its work to another instance. */
-  readonly onYield: () => void;
+  readonly hasBroker: boolean;
+  /** The shop's built-in services that run in the process. */
+  readonly services: readonly string[];
+  readonly isEmbedded: boolean;
+  /** Called when an embedded service finds that the database belongs to a shop. */
+  readonly onYield: (message: string) => void;
 }
 
+/** In the JSON column `schedules` of eventing.instances. Instances of 0.11.0 have only this to tell how a shop runs. */
 const key = 'status: reach';
 
-/** Long enough for a restart or a deploy of the shop. */
-const absenceMs = 5 * 60_000;
+export const describeReach = (options: PrecedenceOptions | undefined): object =>
+  options ? { [key]: { hasBroker: options.hasBroker, services: options.services.length } } : {};
 
-export const describeReach = (reach: Reach | undefined): object => (reach ? { [key]: reach } : {});
-
-/** Knows whether this instance must leave its work to another. Only a guest ever does, so no other instance asks the database. */
+/** Knows whether this instance must leave its work to a shop. Once it must, that holds until it restarts. */
 export class Precedence {
-  /** By the clock of `performance.now()`. */
-  private yieldsUntil = -Infinity;
+  problems: readonly Problem[] = [];
 
   constructor(
-    private readonly log: Pick<ServiceLog, 'database' | 'service'>,
+    private readonly context: Pick<RuntimeContext, 'log' | 'namespace'>,
     private readonly options: PrecedenceOptions | undefined,
   ) {}
 
   /** As of the last `refresh`. */
   get isYielding(): boolean {
-    return performance.now() < this.yieldsUntil;
+    return this.problems.length > 0;
   }
 
-  /** Looks for an instance that reaches further. If there is one, this instance yields for the next five minutes. */
-  async refresh(): Promise<void> {
-    if (!this.options?.isGuest || this.options.reach.hasBroker) return;
-    const { reach, onYield } = this.options;
-    const further = await this.log.database.query({
-      name: 'find-further-reach',
-      text: `select 1 as found from eventing.instances
-             where service = $1::text and ${isAlive}
-               and ((schedules -> '${key}' ->> 'hasBroker')::boolean or (schedules -> '${key}' ->> 'services')::integer > $2::text::integer)`,
-      values: [this.log.service, String(reach.services)],
+  /** Records which built-in services receive this service's events in memory. */
+  async register(): Promise<void> {
+    await this.refresh();
+    if (!this.options || this.options.hasBroker || this.isYielding) return;
+    const { log, namespace } = this.context;
+    await log.database.query({
+      text: `insert into eventing.publishers (service, namespace, transport)
+             select $1::text || ' with ' || name, $2::text, 'process' from json_array_elements_text($3::text::json) name
+             where name <> $1::text order by name on conflict do nothing`,
+      values: [log.service, namespace, JSON.stringify(this.options.services)],
     });
-    if (further.length === 0) return;
-    if (!this.isYielding) onYield();
-    this.yieldsUntil = performance.now() + absenceMs;
+  }
+
+  /** Only an embedded service without a broker asks the database. */
+  async refresh(): Promise<void> {
+    if (!this.options?.isEmbedded || this.options.hasBroker || this.isYielding) return;
+    const { database, service } = this.context.log;
+    const [shop] = await database.query<{ ran: string }>({
+      name: 'find-shop',
+      text: findShop,
+      values: [service, JSON.stringify(this.options.services)],
+    });
+    // oxlint-disable-next-line typescript/no-unnecessary-condition -- another call can end during the query
+    if (!shop || this.isYielding) return;
+    const handOver = `delete from eventing.publishers where split_part(service, ' ', 1) = '${service}'`;
+    const message = `The database of ${service} belongs to a shop that has run with ${shop.ran}, so this instance leaves events and timers to that shop, and they wait while it is down. To read the shop's data, use readServices instead of startServices. To run one more replica, pass the shop's broker, settings and extensions. To hand the database over for good, stop the shop, run this in the database, and restart this application: ${handOver}`;
+    this.problems = [{ code: 'shop_database', message }];
+    this.options.onYield(message);
   }
 }
+
+const findShop = `
+  select 'a broker' as ran from eventing.publishers where service = $1::text and transport = 'rabbitmq'
+  union all
+  select 'the service ' || split_part(service, ' ', 3) from eventing.publishers
+  where starts_with(service, $1::text || ' with ')
+    and split_part(service, ' ', 3) not in (select json_array_elements_text($2::text::json))
+  union all
+  select 'a broker or more of the services' from eventing.instances
+  where service = $1::text and ${isAlive}
+    and ((schedules -> '${key}' ->> 'hasBroker')::boolean
+      or (schedules -> '${key}' ->> 'services')::integer > json_array_length($2::text::json))
+  limit 1`;

@@ -50,7 +50,7 @@ export class Reports {
     const since = new Date(Date.parse(time) - republishMarginMs).toISOString();
     const advice = hasBroker
       ? 'no queue. Start its subscriber, or list it in `subscribers`'
-      : 'no handler in this process. Add one, or set `broker`';
+      : 'no handler in this process. Add one, or choose another `broker`';
     const command = adviseCommand(`republish --service ${this.service} --since ${since}`);
     this.report(
       new Error(

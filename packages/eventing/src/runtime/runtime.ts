@@ -7,7 +7,7 @@ import { type Queryable, withDeadlines } from '../core/database-client.js';
 import type { CloudEvent } from '../core/event.js';
 import { addGauges, counterOf, exportMetrics, type Reading } from '../core/metrics.js';
 import type { EventBus, Failed, Problem, RetryPolicy } from '../core/ports.js';
-import type { ServiceLog, Written } from '../outbox/log.js';
+import type { LogPage, ServiceLog, Written } from '../outbox/log.js';
 import { Relay } from '../outbox/relay.js';
 import { type Expiry, Retention } from '../outbox/retention.js';
 import { Sampler } from '../postgres/samples.js';
@@ -15,14 +15,16 @@ import { type Wakeup, Wakeups, type WakeupsOptions } from '../postgres/wakeups.j
 import { ClaimLoop } from '../queue/claim-loop.js';
 import { queueTables } from '../queue/counts.js';
 import type { QueueTable } from '../queue/table.js';
+import { InProcessEventBus } from '../transports/in-process/bus.js';
 import type { PostgresBus } from '../transports/postgres/bus.js';
 import { type ConsumerSettings, refreshSettings, storeSettings } from './consumer-settings.js';
+import { Coverage } from './coverage.js';
 import { expiriesOfService } from './expiries.js';
 import { PendingWork } from './idle.js';
 import { Monitor } from './monitor.js';
 import type { Feature, Part, RuntimeContext, ServiceParts } from './parts.js';
 import { Precedence, type PrecedenceOptions } from './precedence.js';
-import { Presence, type PresenceOptions } from './presence.js';
+import { announceSubscriptions, Presence, type PresenceOptions } from './presence.js';
 import { ProblemReporter } from './problem-reporter.js';
 import { Routes } from './routes.js';
 
@@ -67,6 +69,7 @@ export class Runtime {
   readonly parts: readonly Part[];
   private readonly options: RuntimeOptions;
   private readonly precedence: Precedence;
+  private readonly coverage: Coverage | undefined;
   private readonly wakeups: Wakeups | undefined;
   private readonly sampler: Sampler;
   private readonly consumers: readonly RunningConsumer[];
@@ -86,9 +89,10 @@ export class Runtime {
     this.options = options;
     log.onCommit((written) => this.announce(written));
 
-    this.precedence = new Precedence(log, options.precedence);
+    this.precedence = new Precedence(options, options.precedence);
+    this.coverage = createCoverage(options, () => this.relay.id);
     this.wakeups = createWakeups(options, (wakeup) => this.wake(wakeup));
-    this.relay = createRelay(options, this.precedence, this.wakeups);
+    this.relay = createRelay(options, this.precedence, this.coverage, this.wakeups);
     this.loop = createLoop(options, this.precedence, () => this.consumers);
     this.sampler = new Sampler({ log, read: () => this.monitor.readSamples(), onError: errorsOf(options, 'samples') });
 
@@ -103,7 +107,7 @@ export class Runtime {
     const { relay, consumers, timers, parts } = this;
     const service = { ...context, policy, relay, consumers, timers, parts, queueTables: this.queueTables };
     this.presence = createPresence(options, service, this.precedence);
-    this.monitor = new Monitor(service, this.presence);
+    this.monitor = new Monitor(service, { presence: this.presence, precedence: this.precedence, coverage: this.coverage });
     this.reporter = this.presence && new ProblemReporter(context, this.monitor);
     this.pendingWork = new PendingWork(service);
     this.unrouted = counterOf('ordermill_unrouted_events_total', { service: log.service });
@@ -133,7 +137,7 @@ export class Runtime {
   /** Stores the settings of features, and lists the consumers for operators. */
   async register(): Promise<void> {
     const { database, service } = this.options.log;
-    await this.precedence.refresh();
+    await this.precedence.register();
     const { isYielding } = this.precedence;
     await Promise.all(this.parts.map(async (part) => part.register?.()));
     if (!isYielding) await storeSettings(database, service, settingsOf(this.options));
@@ -146,6 +150,7 @@ export class Runtime {
     if (this.presence) await Promise.all([this.presence.begin(), this.wakeups?.start()]);
     await Promise.all(this.consumers.map(({ engine }) => engine.backpressure.pause.start()));
     await Promise.all(this.consumers.map((consumer) => consumer.attach()));
+    if (this.coverage) await announceSubscriptions();
   }
 
   /** Starts publishing, timers, retention and the reading of queues in the database. */
@@ -263,13 +268,23 @@ const createWakeups = (options: RuntimeOptions, onWakeup: WakeupsOptions['onWake
   return wakeups;
 };
 
-const createRelay = (options: RuntimeOptions, precedence: Precedence, wakeups: Wakeups | undefined): Relay => {
+const createCoverage = (options: RuntimeOptions, instanceId: () => string): Coverage | undefined =>
+  options.presence && options.bus instanceof InProcessEventBus ? new Coverage(options, options.bus, instanceId) : undefined;
+
+const createRelay = (
+  options: RuntimeOptions,
+  precedence: Precedence,
+  coverage: Coverage | undefined,
+  wakeups: Wakeups | undefined,
+): Relay => {
   const { log, bus, tables } = options;
-  const mayPublish = async (): Promise<boolean> => {
-    await precedence.refresh();
-    return !precedence.isYielding;
+  const mayPublish = async (page?: LogPage): Promise<boolean> => {
+    if (!coverage) return true;
+    if (!coverage.isCurrent(page)) await precedence.refresh();
+    return !precedence.isYielding && coverage.mayPublish(page);
   };
-  return new Relay({ log, bus, tables, mayPublish, onLead: () => wakeups?.listen('log'), onError: errorsOf(options, 'relay') });
+  const onLead = (): void => wakeups?.listen('log');
+  return new Relay({ log, bus, tables, mayPublish, revision: coverage?.revision, onLead, onError: errorsOf(options, 'relay') });
 };
 
 const createLoop = (options: RuntimeOptions, precedence: Precedence, consumers: () => readonly RunningConsumer[]): ClaimLoop => {
@@ -306,7 +321,7 @@ const createPresence = (options: RuntimeOptions, service: ServiceParts, preceden
   const { log, instanceId, parts } = service;
   return new Presence(service, {
     ...options.presence,
-    reach: options.precedence?.reach,
+    precedence: options.precedence,
     onHeartbeat: async () => {
       await precedence.refresh();
       if (!precedence.isYielding) await refreshSettings(log.database, instanceId, settingsOf(options));

@@ -17,7 +17,7 @@ describe('Monitor', () => {
         engine: { watchdog: { sawBacklog: () => undefined } },
       };
       const service = { consumers: [consumer], log: { database: { query: async () => [] } }, queueTables: [] };
-      const monitor = new Monitor(service as unknown as ServiceParts, undefined);
+      const monitor = new Monitor(service as unknown as ServiceParts, {} as never);
 
       for (let look = 0; look < 3; look += 1) await monitor.lookForBacklog();
       expect(waiting.callCount).to.equal(1);

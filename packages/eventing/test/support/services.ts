@@ -27,7 +27,7 @@ export class Services {
     /** The URL of RabbitMQ. */
     readonly broker: string | undefined,
     /** The option `broker`. */
-    readonly transport: string | undefined,
+    readonly transport: string,
   ) {}
 
   static async create(
@@ -37,7 +37,7 @@ export class Services {
   ): Promise<Services> {
     const broker = transport === 'on RabbitMQ' ? await sharedRabbitmqUrl(test) : undefined;
     if (broker === '') throw new Error('TEST_AMQP_URL is empty');
-    const services = new Services(broker, transport === 'on PostgreSQL' ? 'postgres' : broker);
+    const services = new Services(broker, transport === 'on PostgreSQL' ? 'postgres' : (broker ?? 'memory'));
     await createDatabase(services.namespace, { isMigrated });
     await services.pool.query('create table effect (position serial, text text)');
     return services;

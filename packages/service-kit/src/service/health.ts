@@ -17,12 +17,13 @@ interface MessagingState {
   readonly isAttached: () => Promise<boolean>;
   /** The age of the oldest unpublished event. */
   readonly readLagSeconds: () => Promise<number>;
+  readonly readProblems: () => Promise<readonly Problem[]>;
 }
 
 export const checkReadiness = (
   database: Database,
   { stopping, longestLagSeconds = 10 }: HealthOptions,
-  { isAttached, readLagSeconds }: MessagingState,
+  { isAttached, readLagSeconds, readProblems }: MessagingState,
 ): Promise<Readiness> => {
   if (stopping.aborted) return Promise.resolve({ ok: false, checks: { service: 'draining' } });
   return runChecks({
@@ -34,7 +35,10 @@ export const checkReadiness = (
     consumer: async () => ((await isAttached()) ? 'ok' : 'not attached'),
     relay: async () => {
       const lagSeconds = await readLagSeconds();
-      return lagSeconds < longestLagSeconds ? 'ok' : `${Math.round(lagSeconds)} s behind`;
+      if (lagSeconds < longestLagSeconds) return 'ok';
+      // Such events wait for the end of a deploy, and the deploy waits for readiness.
+      const awaitsDeploy = (await readProblems()).some(({ code }) => code === 'handler_missing');
+      return awaitsDeploy ? 'ok' : `${Math.round(lagSeconds)} s behind`;
     },
   });
 };

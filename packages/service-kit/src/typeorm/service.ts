@@ -36,8 +36,6 @@ export interface TypeOrmServiceOptions extends Omit<ServiceOptions, 'bus'> {
   readonly namespace?: string | undefined;
 }
 
-const shopEvents: EventSchemas = Object.fromEntries(Object.values(catalog).map(({ type, data }) => [type, data]));
-
 /** Handlers that still run after this time are aborted, and their events are delivered again. The whole stop has 6 to 8 seconds. */
 const stopTimeoutMs = 2_000;
 const attachPollMs = 250;
@@ -60,15 +58,15 @@ export const assembleTypeOrmService = async (
     for (const event of events) checkType(event.type);
     return eventing.publish(tx, events);
   });
-  const eventing: Eventing<EntityManager, EventSchemas> = createEventing({
+  const eventing: Eventing<EntityManager, EventSchemas> = createEventing<EntityManager, EventSchemas>({
     ...definition.eventingOptions,
     timeoutMs: definition.eventingOptions?.timeoutMs ?? defaultTimeoutMs,
     service: name,
     namespace: options.namespace,
     database: unitOfWork.client,
     listen: readListenUrl(database, env),
-    ...(broker && { broker, subscribers }),
-    events: { ...shopEvents, ...definition.events },
+    ...(broker ? { broker, subscribers } : { broker: 'memory' }),
+    events: { ...catalog, ...definition.events },
     maxTransactions: connectionLimitsOf(definition, env).maxTransactions,
     retention: { inboxMs: Math.round(INBOX_RETENTION_DAYS * dayMs) },
     onError: (err, context) => warnAboutBackground(log, err, 'a handler or background task failed', context),
@@ -109,6 +107,7 @@ export const assembleTypeOrmService = async (
     return checkReadiness(database, options, {
       isAttached: async () => (await readStatus()).attached,
       readLagSeconds: async () => (await readStatus()).lagSeconds,
+      readProblems: async () => (await readStatus()).problems,
     });
   };
   const links = linkRoutes(name, database, options, () => eventing.status());

@@ -47,10 +47,10 @@ describe('An application that starts the order service beside a running shop', (
   };
   const hasLeader = async (database: Database) =>
     (await database.query({ text: 'select from eventing.relays where leader is not null' })).length > 0;
-  /** Each attempt begins with this statement, so the second one shows that the first has ended. */
-  const untilItHasTriedToLead = async (database: Database, attempts = 2) => {
+  /** The service reads its pauses as often as it tries to lead and looks for due work. */
+  const untilItHasPolled = async (database: Database, polls = 2) => {
     const queries = sinon.spy(database, 'query');
-    await until(() => queries.args.filter(([{ name }]) => name === 'find-further-reach').length >= attempts);
+    await until(() => queries.args.filter(([{ text }]) => text.includes('eventing.pauses')).length >= polls);
   };
 
   it('leaves the events of a restart to the shop, and names readServices once', async () => {
@@ -58,7 +58,7 @@ describe('An application that starts the order service beside a running shop', (
     const database = await startGuest();
     await shop.stop();
     const subject = await appendOrderEvent(database, 'order.delivered');
-    await untilItHasTriedToLead(database);
+    await untilItHasPolled(database);
     await startShop();
     await paid.until((all) => all.includes(subject));
     expect(errors).to.have.length(1);
@@ -75,7 +75,7 @@ describe('An application that starts the order service beside a running shop', (
     const database = (await start([withHandler('guest')])).get(order, Database);
     await shop.stop();
     await database.query({ text: 'update eventing.jobs set due = now()' });
-    await untilItHasTriedToLead(database, 3);
+    await untilItHasPolled(database, 3);
     await start([withHandler('shop'), payment]);
     await paid.until((all) => all.includes('shop'));
     expect(paid.all).not.to.include('guest');
@@ -91,28 +91,42 @@ describe('An application that starts the order service beside a running shop', (
     expect(errors).to.have.length(1);
   });
 
-  it("records no routes beside a shop with a broker, and publishes again five minutes after the shop's end", async () => {
+  it('leaves the events to a shop that is down, until the database is handed over as its error says', async () => {
+    await (await startShop()).stop();
+    const database = await startGuest();
+    const subject = await appendOrderEvent(database, 'order.delivered');
+    await untilItHasPolled(database);
+    expect(await hasLeader(database)).to.equal(false);
+    expect(errors[0]).to.include('has run with the service payment');
+    const shop = await startShop();
+    await paid.until((all) => all.includes(subject));
+    await shop.stop();
+
+    await database.query({ text: /delete from [^"]*/.exec(errors[0] ?? '')?.[0] ?? '' });
+    await startGuest();
+    await until(() => hasLeader(database));
+    expect(errors).to.have.length(1);
+  });
+
+  it('neither publishes nor records its routes in the database of a shop on RabbitMQ that is down', async () => {
     const shop = await start([order]);
-    await shop.get(order, Database).query({
-      text: `insert into eventing.instances (id, service, namespace, process, transport, consumers, schedules)
-             values ('shop', 'order', 'ordermill', 'shop', 'own', '{}', '{"status: reach": {"hasBroker": true, "services": 1}}')`,
-    });
+    await shop.get(order, Database).query({ text: `update eventing.publishers set transport = 'rabbitmq'` });
     await shop.stop();
     const database = await startGuest();
-    expect(errors).to.have.length(1);
-    await database.query({ text: `update eventing.publishers set transport = 'rabbitmq'` });
-    await startGuest();
+    await untilItHasPolled(database);
+    expect(await hasLeader(database)).to.equal(false);
+    expect(errors[0]).to.include('has run with a broker');
     expect(await database.query({ text: 'select transport from eventing.publishers' })).to.deep.equal([
       { transport: 'rabbitmq' },
     ]);
+  });
 
-    await running.pop()?.stop();
-    await database.query({ text: `delete from eventing.instances where id = 'shop'` });
-    await untilItHasTriedToLead(database);
-    expect(await hasLeader(database)).to.equal(false);
-    const now = performance.now.bind(performance);
-    sinon.stub(performance, 'now').callsFake(() => now() + 300_000);
+  it('leaves the events to a replica in which another service has one more handler', async () => {
+    const database = (await start([order, bareService('payment')])).get(order, Database);
     await until(() => hasLeader(database));
+    await startShop();
+    const subject = await appendOrderEvent(database, 'order.delivered');
+    await paid.until((all) => all.includes(subject));
   });
 
   it('publishes as before beside a replica with the same services', async () => {

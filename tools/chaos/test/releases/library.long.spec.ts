@@ -13,6 +13,25 @@ describe('createEventing after an update', () => {
   itUpdates(libraryUpdatesFrom(previousRelease).map(onRabbitmq));
   describe('on PostgreSQL', () => itUpdates([...olderReleases, previousRelease].flatMap(libraryUpdatesFrom)));
 
+  it(`takes over from the queues in memory that ${previousRelease} had by default, and hands back`, () =>
+    withPool(servers.databaseUrl, async (pool) => {
+      await pool.query(createEffects);
+      const subjects: string[] = [];
+      const publish = async (through: Awaited<ReturnType<typeof startBilling>>) => {
+        subjects.push(`invoice ${subjects.length}`);
+        await through.publish(`invoice ${subjects.length - 1}`);
+      };
+      let earlier = await startBilling(previousRelease, pool, undefined);
+      for (const version of [current, previousRelease]) {
+        const later = await startBilling(version, pool, undefined);
+        for (const instance of [earlier, later]) await publish(instance);
+        await Promise.all([earlier.eventing.stop(), publish(later)]);
+        await publish(later);
+        await untilHandled(pool, ...subjects);
+        earlier = later;
+      }
+    }));
+
   it('refuses a replay of events that 0.2.0 may have forgotten, also when the update raises the retention', () =>
     withPool(servers.databaseUrl, async (pool) => {
       await inherit(invoices, '0.2.0', { databaseUrl: servers.databaseUrl });

@@ -26,6 +26,8 @@ interface InProcessOptions {
   readonly onError?: (error: unknown) => void;
 }
 
+export type PatternsByConsumer = Readonly<Record<string, readonly string[]>>;
+
 /**
  * The bus within one process. An event is confirmed when every matching service has handled or dead-lettered it. Until then it is only in memory,
  * and after a crash the relay publishes it again from the log. Services must subscribe before the first event is published.
@@ -83,6 +85,14 @@ export class InProcessEventBus extends EventBus {
     return Promise.resolve(consumer);
   }
 
+  /** The subscriptions that this bus passes events to. */
+  listSubscriptions(): PatternsByConsumer {
+    const subscriptions = new Map<string, readonly string[]>();
+    for (const { service, patterns } of this.listQueues())
+      subscriptions.set(service, [...(subscriptions.get(service) ?? []), ...patterns]);
+    return Object.fromEntries(subscriptions);
+  }
+
   /** Removes the queue of a service that has no consumer left. */
   forget(service: string): void {
     if (this.lengthsOf(service).consumers === 0) this.queues.delete(service);
@@ -91,6 +101,10 @@ export class InProcessEventBus extends EventBus {
   /** Rejects publications that were not handled. Their relay publishes them again after its next start. */
   override async close(): Promise<void> {
     await Promise.all([...this.consumers].map((consumer) => consumer.drain()));
+  }
+
+  protected listQueues(): readonly InProcessQueue[] {
+    return [...this.queues.values()];
   }
 
   protected find(service: string): InProcessQueue | undefined {

@@ -18,8 +18,8 @@ const restartMs = 2_000;
 
 /** The queues of `createEventing`, by namespace. Instances of a service share them. */
 const namespaces = new Map<string, Map<string, InProcessQueue>>();
-/** The queues of each shop. Two shops in one process have the same names, and must not receive each other's events. */
-const shops = new Set<Map<string, InProcessQueue>>();
+/** The namespace of each shop, by its queues. Two shops in one process have the same names, and must not receive each other's events. */
+const shops = new Map<Map<string, InProcessQueue>, string>();
 
 /** A connection to the bus of the process. It routes as RabbitMQ does, by exchange and routing key. */
 export class LocalBus extends InProcessEventBus {
@@ -72,9 +72,7 @@ export class LocalBus extends InProcessEventBus {
       if (this.turns.get(subject) === turn) this.turns.delete(subject);
     }
     const { body, envelope } = message;
-    // A service of `createEventing` reaches every shop in the process, and a shop reaches only itself.
-    const reachedShops = this.local.service ? shops : [this.queues];
-    const reached = [...namespaces.values(), ...reachedShops].flatMap((queues) => [...queues.values()]);
+    const reached = [...namespaces.values(), ...this.listReachedShops()].flatMap((queues) => [...queues.values()]);
     const matching = reached.filter((queue) => queue.matches(envelope.routingKey, envelope.exchange));
     if (matching.length === 0) this.local.onUnrouted?.(event);
     await Promise.all(matching.map((queue) => queue.put(body, again, undefined, envelope)));
@@ -85,7 +83,7 @@ export class LocalBus extends InProcessEventBus {
     const { service } = this.local;
     this.subscribed.add(subscription.service);
     if (service) stopAwaiting(({ name }) => name === service.name);
-    else shops.add(this.queues);
+    else shops.set(this.queues, this.namespace);
     return super.subscribe({ exchange: this.exchange, ...subscription });
   }
 
@@ -103,9 +101,19 @@ export class LocalBus extends InProcessEventBus {
     if (hasOtherInstance) stopAwaiting((other) => other === service);
   }
 
+  protected override listQueues(): readonly InProcessQueue[] {
+    const ofShops = this.listReachedShops().filter((queues) => shops.get(queues) === this.namespace);
+    return [namespaces.get(this.namespace) ?? [], ...ofShops].flatMap((queues) => [...queues.values()]);
+  }
+
   /** Through the bus of a shop, operators also reach the other services of its namespace. */
   protected override find(service: string): InProcessQueue | undefined {
     return super.find(service) ?? namespaces.get(this.local.namespace)?.get(service);
+  }
+
+  /** A service of `createEventing` reaches every shop in the process, and a shop reaches only itself. */
+  private listReachedShops(): readonly Map<string, InProcessQueue>[] {
+    return this.local.service ? [...shops.keys()] : [this.queues];
   }
 
   /** Waits for services that handle the event and are starting or stopping. */

@@ -56,6 +56,23 @@ export const bindQueues = async (
   });
 };
 
+/**
+ * When a service changes from queues in memory to PostgreSQL, this creates the queues of all consumers in the database that have used
+ * memory. Otherwise its backlog would miss those that start a moment later, and those whose processes still use memory.
+ */
+export const adoptQueuesInMemory = async (database: Queryable, service: string, namespace: string): Promise<void> => {
+  await database.query({
+    text: `insert into eventing.queues (namespace, consumer, patterns, ordered, has_broker)
+           select $2::text, consumer, array_agg(pattern order by pattern), bool_or(ordered), false
+           from eventing.bindings join eventing.consumers using (consumer, namespace)
+           where namespace = $2::text and transport = 'process'
+             and exists (select from eventing.publishers where service = $1::text and namespace = $2::text and transport = 'process')
+           group by consumer order by consumer
+           on conflict do nothing`,
+    values: [service, namespace],
+  });
+};
+
 /** SQL: the row belongs to one of the consumers in the JSON list $1. */
 const isListed = 'consumer in (select json_array_elements_text($1::text::json))';
 const selectQueueIds = `select consumer, id::text as id from eventing.queues where ${isListed}`;

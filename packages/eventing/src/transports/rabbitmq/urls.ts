@@ -32,7 +32,7 @@ export const parseBrokerUrls = (broker: string | readonly string[]): readonly st
 
 const invalidBroker = (fault: string): InvalidValue =>
   new InvalidValue(
-    `broker: must be 'postgres' or a URL such as amqp://user:password@host, with special characters encoded: ${fault}`,
+    `broker: must be 'postgres', 'memory' or a URL such as amqp://user:password@host, with special characters encoded: ${fault}`,
     {
       cause: fault,
     },

@@ -92,21 +92,27 @@ describe("Workers with broker: 'postgres'", () => {
   });
 });
 
-describe('A service without a broker', () => {
-  it("names broker: 'postgres' while the process that publishes lacks a handler of another process", async function () {
-    const services = await Services.create(this);
-    try {
-      const [web, worker] = [services.open(), services.open().on('thing.*', writeEffect)];
-      await web.start();
-      await until(async () => (await services.pool.query('select from eventing.relays where leader is not null')).rowCount === 1);
-      await worker.start();
-      expect(await codesOf(web)).to.deep.equal([]);
-      await services.pool.query(`update eventing.instances set process = 'another' where consumers <> '{}'`);
-      expect((await web.status()).problems[0]?.message).to.match(/thing.\* in shop.*broker: 'postgres'/);
-      await worker.stop();
-      expect(await codesOf(web)).to.deep.equal([]);
-    } finally {
-      await services.close();
-    }
+describe('A service without the option broker', () => {
+  let services: Services;
+  beforeEach(async function () {
+    services = await Services.create(this);
+  });
+  afterEach(() => services.close());
+
+  it('keeps the events for a worker that is down', async () => {
+    const web = services.open({ broker: undefined });
+    const worker = services.open({ broker: undefined }).on('thing.*', writeEffect);
+    await worker.start();
+    await worker.stop();
+    await services.open({ broker: undefined }).start();
+    await services.publish(web, ['a']);
+    await until(async () => (await web.status()).pending === 0);
+    await services.open({ broker: undefined }).on('thing.*', writeEffect).start();
+    expect(await services.effects(1)).to.deep.equal(['a']);
+  });
+
+  it("does not start with a handler for the shop's events, which would never arrive", async () => {
+    const eventing = services.open({ broker: undefined, namespace: 'ordermill' }).on('order.created', writeEffect);
+    expect(await eventing.start().catch(String)).to.match(/order\.created.*'memory'/);
   });
 });
