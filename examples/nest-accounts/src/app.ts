@@ -9,12 +9,12 @@ import { Health } from './health.js';
 import { Mail, Mailer } from './mail.js';
 import { Signups } from './signups.js';
 import { restoreTenant, tenants } from './tenants.js';
-import { joining, shareTransaction } from './transactions.js';
 
 @Module({
   imports: [
     // `synchronize` creates the table of this example. Use migrations in your service.
     TypeOrmModule.forRoot({ type: 'postgres', url: process.env.DATABASE_URL, entities: [Account], synchronize: true }),
+    TypeOrmModule.forFeature([Account]),
     TerminusModule,
     EventingModule.forRootAsync({
       inject: [DataSource],
@@ -24,11 +24,11 @@ import { joining, shareTransaction } from './transactions.js';
         broker: process.env.AMQP_URL ?? 'postgres',
         consume: process.env.ROLE !== 'web',
         extensions: () => ({ tenant: tenants.getStore() }),
-        middleware: [restoreTenant, shareTransaction],
+        middleware: [restoreTenant],
       }),
     }),
   ],
   controllers: [Health],
-  providers: [joining(Account), Accounts, Mail, Mailer, Signups],
+  providers: [Accounts, Mail, Mailer, Signups],
 })
 export class AppModule {}

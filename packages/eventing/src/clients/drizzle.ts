@@ -12,6 +12,7 @@ import {
   throwUncommitted,
   throwUnconnected,
 } from './failures.js';
+import { checkNestedIsolation } from './isolation.js';
 import { PgLoan } from './pg-loan.js';
 import { abandonConnection, listenForErrors, PgSession } from './pg-session.js';
 
@@ -210,8 +211,16 @@ const watch = <Tx extends Database<Tx>>(parent: Database<Tx>): void => {
   if (watched.has(parent)) return;
   watched.add(parent);
   const begin: Database<Tx>['transaction'] = parent.transaction.bind(parent);
-  parent.transaction = (work, ...options) => begin((tx) => whileOpen(tx, parent, work), ...options);
+  parent.transaction = (work, ...options) => {
+    const start = () => begin((tx) => whileOpen(tx, parent, work), ...options);
+    const level = (options[0] as { readonly isolationLevel?: string } | undefined)?.isolationLevel;
+    if (level === undefined || !isInOwnTransaction(parent)) return start();
+    return checkNestedIsolation(level, (text) => run(parent, { text })).then(start);
+  };
 };
+
+const isInOwnTransaction = (tx: Executor | undefined): boolean =>
+  tx !== undefined && (transactions.has(tx) || isInOwnTransaction(open.get(tx)));
 
 const whileOpen = async <Tx extends Database<Tx>, Result>(tx: Tx, parent: Executor, work: (tx: Tx) => Promise<Result>) => {
   open.set(tx, parent);

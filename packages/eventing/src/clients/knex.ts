@@ -2,6 +2,7 @@ import type { Knex } from 'knex';
 import { type DatabaseClient, type Loan, type Statement, TransactionRequiredError } from '../core/database-client.js';
 import { isError } from '../core/realms.js';
 import { ended, endedByHandler, ignore, refuse, throwUnconnected } from './failures.js';
+import { checkNestedIsolation } from './isolation.js';
 import { PgLoan } from './pg-loan.js';
 import { PgSession } from './pg-session.js';
 
@@ -11,6 +12,13 @@ interface Client {
   releaseConnection(connection: object): Promise<void>;
   query(connection: object, ...args: unknown[]): unknown;
   stream(connection: object, ...args: unknown[]): unknown;
+  transaction(...args: unknown[]): NestedTransaction;
+}
+
+interface NestedTransaction {
+  readonly isolationLevel?: string;
+  readonly trxClient: Client;
+  savepoint(connection: object): Promise<unknown>;
 }
 
 interface Transaction {
@@ -95,6 +103,7 @@ const lend = (tx: Knex.Transaction): Loan<Knex.Transaction> => {
   if (!transaction) return { tx, close: ignore };
   const loan = new PgLoan(transaction.session);
   routeThrough(tx.client as Client, loan.tx);
+  refuseStricterIsolation(tx.client as Client, (text) => run(tx, { text }));
   let isClosed = false;
   const close = (): void => {
     isClosed = true;
@@ -127,6 +136,21 @@ const routeThrough = (client: Client, lent: object): void => {
       return forOriginal.call(client, connection, ...args);
     };
   }
+};
+
+/** Checks the transactions that are nested in that of `client`, at any depth. */
+const refuseStricterIsolation = (client: Client, query: (text: string) => Promise<unknown>): void => {
+  const nest = client.transaction.bind(client);
+  client.transaction = (...args) => {
+    const nested = nest(...args);
+    const savepoint = nested.savepoint.bind(nested);
+    nested.savepoint = async (connection) => {
+      refuseStricterIsolation(nested.trxClient, query);
+      await checkNestedIsolation(nested.isolationLevel, query);
+      return savepoint(connection);
+    };
+    return nested;
+  };
 };
 
 /** A view of `tx` in which some methods are replaced. Knex itself still needs the original methods. */

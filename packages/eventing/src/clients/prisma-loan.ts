@@ -1,6 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Loan } from '../core/database-client.js';
 import { ended, ignore, mayBeginTransaction, refuse } from './failures.js';
+import { checkNestedIsolation } from './isolation.js';
 import { beginIn, observeRequests, type PrismaRequest, type PrismaTransaction, transactionOf } from './prisma-internals.js';
 
 export interface Executor {
@@ -134,6 +135,11 @@ export const lendTransaction = <Tx extends Executor>(tx: Tx, onError: (error: un
     (client: object): Method =>
     (work, ...options) => {
       if (isClosed) return refuse();
+      const { isolationLevel, ...others } = (options[0] ?? {}) as { readonly isolationLevel?: string };
+      if (isolationLevel !== undefined) {
+        const checked = checkNestedIsolation(isolationLevel, (text) => guard(tx).$queryRawUnsafe(text));
+        return checked.then(() => guardNested(client)(work, others));
+      }
       if (Array.isArray(work)) return runList(work);
       const guarded = async (nested: object): Promise<unknown> => {
         const result = await (work as Method)(guard(nested));

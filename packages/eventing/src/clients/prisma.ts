@@ -9,7 +9,8 @@ interface Client<Tx> extends Executor {
 /**
  * Adapts a Prisma client. As `tx`, pass the transaction that the callback of an interactive `prisma.$transaction()` receives.
  *
- * In a handler, `tx.$transaction([…])` joins the handler's transaction and ignores its options.
+ * In a handler, `tx.$transaction([…])` joins the handler's transaction. It rejects a stricter `isolationLevel`, and ignores its other
+ * options.
  *
  * @remarks
  * During a restart, PostgreSQL can end a connection right after its login, and Prisma's own pool then crashes the process. So

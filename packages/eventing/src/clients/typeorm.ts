@@ -8,12 +8,18 @@ import {
   longestStatementMs,
   TransactionRequiredError,
 } from '../core/database-client.js';
+import type { Middleware } from '../engine/middleware.js';
 import { endedByHandler, ignore, lastStatement, refuse, throwUncommitted, throwUnconnected } from './failures.js';
+import { checkNestedIsolation } from './isolation.js';
 import { PgLoan } from './pg-loan.js';
 import { abandonConnection, listenForErrors, PgSession } from './pg-session.js';
+import { lentRunners, SharedTransactions } from './typeorm-shared.js';
 
 /**
  * Adapts a TypeORM data source. As `tx`, pass the entity manager that the callback of `dataSource.transaction()` receives.
+ *
+ * With `eventing.use(database.shareTransactions())`, everything that a handler does through the data source joins its transaction,
+ * including repositories and `BaseEntity`. The NestJS module and a shop's added services do that for you.
  *
  * Subscribers also run for a handler's transaction. If a transaction hook throws before the commit, that costs an attempt. An
  * error in `afterTransactionCommit` only goes to `onError`.
@@ -23,11 +29,14 @@ import { abandonConnection, listenForErrors, PgSession } from './pg-session.js';
  * of your own fails before the handler has run, the library cannot tell that from a refused login. It then repeats the attempt as
  * in an outage, and `status()` reports `stalled`.
  */
-export const fromTypeOrm = (dataSource: DataSource): DatabaseClient<EntityManager> => {
+export const fromTypeOrm = (
+  dataSource: DataSource,
+): DatabaseClient<EntityManager> & { shareTransactions(): Middleware<EntityManager> } => {
   const withRunner = async <Result>(use: (runner: Runner, session: PgSession) => Promise<Result>): Promise<Result> => {
     // The pool exists only once the data source is initialized.
     listenForErrors((dataSource.driver as { readonly master?: Pool }).master);
-    const runner = dataSource.createQueryRunner() as Runner;
+    const createRunner = (): QueryRunner => dataSource.createQueryRunner();
+    const runner = (SharedTransactions.find(dataSource)?.outside(createRunner) ?? createRunner()) as Runner;
     const release = runner.release.bind(runner);
     try {
       return await use(runner, PgSession.take((await runner.connect().catch(throwUnconnected)) as object));
@@ -38,8 +47,10 @@ export const fromTypeOrm = (dataSource: DataSource): DatabaseClient<EntityManage
   return {
     query: (statement) =>
       withRunner((runner, session) => session.run(statement, () => runner.query(statement.text, [...(statement.values ?? [])]))),
-    transaction: (work, options) =>
-      withRunner((runner, session) => new Transaction(dataSource, runner, session).run(work, options?.signal)),
+    transaction: (work, options) => {
+      const inScope: typeof work = (tx) => SharedTransactions.find(dataSource)?.inNewScope(() => work(tx)) ?? work(tx);
+      return withRunner((runner, session) => new Transaction(dataSource, runner, session).run(inScope, options?.signal));
+    },
     queryIn: async (tx: EntityManager | undefined, { text, values = [] }) => {
       const own = tx && transactions.get(tx);
       if (own) return own.query(text, [...values]);
@@ -49,6 +60,7 @@ export const fromTypeOrm = (dataSource: DataSource): DatabaseClient<EntityManage
       return tx.query(text, [...values]);
     },
     lend: (tx) => transactions.get(tx)?.lend() ?? lendForeign(tx),
+    shareTransactions: () => SharedTransactions.enable(dataSource).middleware,
     abandon: async (tx, end) => {
       const own = transactions.get(tx);
       if (own) own.session.abandon(end);
@@ -65,6 +77,7 @@ const lendForeign = (tx: EntityManager): Loan<EntityManager> => {
   if (!runner?.databaseConnection) return { tx, close: ignore };
   const session = PgSession.take(runner.databaseConnection);
   session.hasRollback = false;
+  refuseStricterIsolation(runner);
   const release = runner.release.bind(runner);
   runner.release = async () => {
     // If a subscriber throws before ROLLBACK, TypeORM returns the open transaction to the pool, where the next user would commit it.
@@ -73,6 +86,15 @@ const lendForeign = (tx: EntityManager): Loan<EntityManager> => {
   };
   // TypeORM does not notice that COMMIT rolls back after a failed statement.
   return { tx, close: ignore, mayBeRestarted: () => session.hasRollback || session.status !== 'T' || !session.isAnswered };
+};
+
+const refuseStricterIsolation = (runner: Runner): void => {
+  const start = runner.startTransaction.bind(runner);
+  runner.startTransaction = async (level) => {
+    // The savepoint comes first, because TypeORM rolls back after a failed start, which would otherwise end the outer transaction.
+    await start(level);
+    await checkNestedIsolation(level, (text) => runner.query(text));
+  };
 };
 
 /** The open transactions of eventing. */
@@ -152,6 +174,8 @@ class Transaction {
       };
     // The handler's further statements are refused, and `run` rolls back once the handler has returned.
     const noteHandlerRollback = (): void => void (this.isRejected = this.isClosed = true);
+    refuseStricterIsolation(runner);
+    lentRunners.add(runner);
     /* oxlint-disable typescript/unbound-method -- `guard` binds them */
     Object.assign(runner, {
       connect: () => Promise.resolve(isLibraryCall() ? session.client : loan.tx),

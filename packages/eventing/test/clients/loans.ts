@@ -42,6 +42,24 @@ export const lendsTransactions = <Tx>(setting: () => Setting<Tx>): void => {
   const backendOf = async (tx: Tx) =>
     (await setting().service.database.queryIn<{ pid: number }>(tx, { text: 'select pg_backend_pid() as pid' }))[0]?.pid;
 
+  it('rejects a nested transaction that asks for stricter isolation, at any depth, and lets the handler continue', async () => {
+    const { service, notes } = setting();
+    const { nestAt, insert } = service;
+    if (!nestAt) return;
+    const expectRejected = async (tx: Tx): Promise<void> => {
+      const failure = await failureOf(nestAt(tx, 'serializable', async (inner) => insert(inner, 9)));
+      expect(String(failure)).to.contain('is a savepoint in a transaction that is read committed');
+    };
+    await handle(service.database, async (tx) => {
+      await expectRejected(tx);
+      await nestAt(tx, 'read committed', async (inner) => {
+        await insert(inner, 1);
+        await expectRejected(inner);
+      });
+    });
+    expect(await notes()).to.deep.equal([0, 1]);
+  });
+
   for (const end of ['returned', 'thrown']) {
     it(`refuses every use of a transaction whose handler has ${end}, and keeps the connection`, async () => {
       const { service, server, notes } = setting();

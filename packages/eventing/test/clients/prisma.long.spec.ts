@@ -31,6 +31,8 @@ const program = `
         database,
         begin: (work: (tx: Prisma.TransactionClient) => Promise<void>) => prisma.$transaction(work),
         nest: (tx: Tx, work: (tx: Prisma.TransactionClient) => Promise<void>) => tx.$transaction(work),
+        nestAt: (tx: Tx, level: string, work: (tx: Prisma.TransactionClient) => Promise<unknown>) =>
+          tx.$transaction(work, { isolationLevel: level === 'serializable' ? 'Serializable' : 'ReadCommitted' }),
         insert: (tx: Tx, id: number) => tx.note.create({ data: { id } }),
         prepare: (tx: Tx, id: number) => {
           const operation = tx.note.create({ data: { id } });

@@ -7,6 +7,8 @@ export interface Service<Tx> {
   readonly begin: (work: (tx: Tx) => Promise<void>) => Promise<unknown>;
   /** Opens a nested transaction. */
   readonly nest: (tx: Tx, work: (tx: Tx) => Promise<void>) => Promise<unknown>;
+  /** Opens a nested transaction that asks for an isolation level, if the client can. */
+  readonly nestAt?: (tx: Tx, level: 'read committed' | 'serializable', work: (tx: Tx) => Promise<unknown>) => Promise<unknown>;
   /** Inserts a note with the client's own API. */
   readonly insert: (tx: Tx, id: number) => PromiseLike<unknown>;
   /** Returns a function that inserts a note. It uses a builder or repository that is made now. */

@@ -85,6 +85,7 @@ export const onTypeOrm = async (url: string) => {
     database,
     begin: (work) => dataSource.transaction(work),
     nest: (tx, work) => tx.transaction(work),
+    nestAt: (tx, level, work) => tx.transaction(level.toUpperCase() as 'SERIALIZABLE', work),
     insert: (tx, id) => tx.insert(Notes, { id }),
     prepare: (tx, id) => {
       const repository = tx.getRepository(Notes);
@@ -102,6 +103,7 @@ export const onKnex = (url: string) => {
     database: fromKnex(knex),
     begin: (work) => knex.transaction(work),
     nest: (tx, work) => tx.transaction(work),
+    nestAt: (tx, isolationLevel, work) => tx.transaction(work, { isolationLevel }),
     insert: (tx, id) => tx<Note>('note').insert({ id }),
     prepare: (tx, id) => {
       const builder = knex<Note>('note').transacting(tx).insert({ id });
@@ -139,6 +141,7 @@ export const onDrizzle = (url: string) => {
     database: fromDrizzle(db),
     begin: (work) => db.transaction(work),
     nest: (tx, work) => tx.transaction(work),
+    nestAt: (tx, isolationLevel, work) => (tx as unknown as typeof db).transaction(work, { isolationLevel }),
     insert: (tx, id) => tx.insert(note).values({ id }),
     prepare: (tx, id) => {
       const prepared = tx.insert(note).values({ id }).prepare(`note_${id}`);
@@ -156,6 +159,7 @@ export const onDrizzleWithPostgresJs = (url: string) => {
     database: fromDrizzle(db),
     begin: (work) => db.transaction(work),
     nest: (tx, work) => tx.transaction(work),
+    nestAt: (tx, isolationLevel, work) => (tx as unknown as typeof db).transaction(work, { isolationLevel }),
     insert: (tx, id) => tx.insert(note).values({ id }),
     prepare: (tx, id) => {
       const prepared = tx.insert(note).values({ id }).prepare(`note_${id}`);

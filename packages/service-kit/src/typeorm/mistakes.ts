@@ -6,11 +6,11 @@ import type { HostedConsumer } from '@ordermill/eventing/internal';
 import { ExplainedError, type Logger } from '@ordermill/http-kit';
 import { approvalQueue } from '../config/subscribers.js';
 
-/** Throws for a table or column of an entity that no migration has created. */
+/** Throws for a table or column of an entity that no migration has created, and for a column that would hold wrong times. */
 export const checkTables = async (service: string, database: Database): Promise<void> => {
   for (const { name, schema, tableName, columns } of database.dataSource.entityMetadatas) {
-    const existing = await database.query<{ name: string }>({
-      text: `select attname as name from pg_attribute
+    const existing = await database.query<{ name: string; isZoneless: boolean }>({
+      text: `select attname as name, atttypid in ('timestamp'::regtype, 'timestamp[]'::regtype) as "isZoneless" from pg_attribute
              where attrelid = to_regclass(concat_ws('.', quote_ident($1), quote_ident($2))) and not attisdropped`,
       values: [schema ?? null, tableName],
     });
@@ -19,7 +19,28 @@ export const checkTables = async (service: string, database: Database): Promise<
     const stored = columns.filter(({ isVirtualProperty }) => !isVirtualProperty);
     const missing = stored.find(({ databaseName }) => !existing.some((column) => column.name === databaseName));
     if (missing) throw new ExplainedError(`${service}: the column "${missing.databaseName}" ${advice}`);
+    const zoneless = existing.find(
+      (column) => column.isZoneless && stored.some(({ databaseName }) => databaseName === column.name),
+    );
+    if (zoneless) await checkTimeZone(database, `${service}: the column "${zoneless.name}" of the entity ${name}`);
   }
+};
+
+/**
+ * PostgreSQL writes `now()` into a `timestamp` in its own time zone, but Node reads and writes such a column in the zone of the process.
+ * A zone can have several names, so this compares the offsets on each day of the past year.
+ */
+const checkTimeZone = async (database: Database, column: string): Promise<void> => {
+  const days = await database.query<{ zone: string; day: Date; minutes: number }>({
+    text: `select current_setting('TimeZone') as zone, day, (extract(timezone from day) / 60)::integer as minutes
+           from generate_series(now() - interval '1 year', now(), interval '1 day') day`,
+  });
+  const differing = days.find(({ day, minutes }) => minutes !== -day.getTimezoneOffset());
+  if (!differing) return;
+  throw new ExplainedError(
+    `${column} is a timestamp without a time zone, so its times would be wrong: the database has the zone ${differing.zone}, and this ` +
+      `process has another. Give the column the type 'timestamptz', with a migration that runs ALTER COLUMN … TYPE timestamptz, or set TZ=${differing.zone}`,
+  );
 };
 
 /** Throws for a handler that no event would ever reach, and for an approving service that cannot take its queue. */

@@ -1,5 +1,5 @@
-import { AsyncLocalStorage } from 'node:async_hooks';
-import type { DatabaseClient, Middleware, NewEvent } from '@ordermill/eventing';
+import { type DatabaseClient, type NewEvent, TransactionRequiredError } from '@ordermill/eventing';
+import { SharedTransactions } from '@ordermill/eventing/internal';
 import { fromTypeOrm } from '@ordermill/eventing/typeorm';
 import type { DataSource, EntityManager } from 'typeorm';
 
@@ -26,8 +26,8 @@ export abstract class TypeOrmUnitOfWork {
   abstract readonly manager: EntityManager;
 
   /**
-   * Runs `work` in the current transaction. If there is none, it begins one, which commits when `work` resolves. PostgreSQL ends
-   * that transaction if it sends nothing for a minute.
+   * Runs `work` in a transaction, which commits when `work` resolves. PostgreSQL ends it if it sends nothing for a minute. Inside
+   * another transaction, `work` gets a savepoint instead, so its failure undoes only what was written meanwhile.
    */
   abstract run<Result>(work: () => Promise<Result>): Promise<Result>;
 
@@ -38,51 +38,35 @@ export abstract class TypeOrmUnitOfWork {
   abstract publish(events: NewEvent | readonly NewEvent[]): Promise<void>;
 }
 
-interface Scope {
-  /** It stays set after the transaction has ended, so that a write that was not awaited fails instead of committing by itself. */
-  manager: EntityManager | undefined;
-  /** Of the handler that runs in this scope. */
-  readonly signal?: AbortSignal;
-}
-
 /** PostgreSQL ends a transaction that sends nothing for this long, so that a frozen instance does not keep its locks. */
 const limitIdleTime = `set local idle_in_transaction_session_timeout = '60s'`;
 
-/** Finds the current transaction in the asynchronous context. The service's `eventing` must use `client` and `middleware`. */
+/** Finds the current transaction in the asynchronous context. The service's `eventing` must use `client`, and `shared.middleware`. */
 export class AmbientUnitOfWork extends TypeOrmUnitOfWork {
-  /** Gives each transaction a scope of its own, which code that continues after the transaction does not see. */
   readonly client: DatabaseClient<EntityManager>;
-  private readonly scopes = new AsyncLocalStorage<Scope>();
+  readonly shared: SharedTransactions;
 
   constructor(
     private readonly dataSource: DataSource,
     private readonly publishIn: (tx: EntityManager, events: readonly NewEvent[]) => Promise<void>,
   ) {
     super();
-    const client = fromTypeOrm(dataSource);
-    this.client = {
-      ...client,
-      transaction: (work, options) => client.transaction((tx) => this.scopes.run({ manager: undefined }, work, tx), options),
-    };
+    this.client = fromTypeOrm(dataSource);
+    this.shared = SharedTransactions.enable(dataSource);
   }
 
-  readonly middleware: Middleware<EntityManager> = ({ tx, signal, onTransaction }, next) => {
-    // A handler with `transaction: false` gets its transaction later, from `context.transaction(work)`.
-    onTransaction((manager) => this.enter(manager));
-    return this.scopes.run({ manager: tx, signal }, next);
-  };
-
   get manager(): EntityManager {
-    return this.current ?? this.dataSource.manager;
+    return this.shared.current ?? this.dataSource.manager;
   }
 
   async run<Result>(work: () => Promise<Result>): Promise<Result> {
-    if (this.current) return work();
-    const signal = this.scopes.getStore()?.signal;
+    const { current, signal } = this.shared;
+    if (current?.queryRunner?.isReleased) throw new TransactionRequiredError('a transaction that is still open');
+    if (current) return this.shared.nest(() => current.transaction(() => work()));
     return this.client.transaction(async (tx) => {
       await this.client.queryIn(tx, { text: limitIdleTime });
       const loan = this.client.lend?.(tx);
-      this.enter(loan?.tx ?? tx);
+      this.shared.enter(loan?.tx ?? tx);
       try {
         const result = await work();
         // A handler that was given up must not overwrite what its retry has written.
@@ -95,16 +79,8 @@ export class AmbientUnitOfWork extends TypeOrmUnitOfWork {
   }
 
   async publish(events: NewEvent | readonly NewEvent[]): Promise<void> {
-    if (!this.current) throw new Error('No open transaction, so nothing was published. Call publish() inside unitOfWork.run()');
-    await this.publishIn(this.current, [events].flat());
-  }
-
-  private get current(): EntityManager | undefined {
-    return this.scopes.getStore()?.manager;
-  }
-
-  private enter(manager: EntityManager): void {
-    const scope = this.scopes.getStore();
-    if (scope) scope.manager = manager;
+    const { current } = this.shared;
+    if (!current) throw new Error('No open transaction, so nothing was published. Call publish() inside unitOfWork.run()');
+    await this.publishIn(current, [events].flat());
   }
 }

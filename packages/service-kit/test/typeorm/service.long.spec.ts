@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import Router from '@koa/router';
+import { defineEvent } from '@ordermill/contracts';
 import { PermanentError } from '@ordermill/eventing';
 import { Database } from '@ordermill/eventing/event-sourcing';
 import { Arrivals } from '@ordermill/eventing/testing';
@@ -7,7 +8,8 @@ import { DomainError } from '@ordermill/kernel';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { pino } from 'pino';
-import { EntitySchema, type QueryRunner } from 'typeorm';
+import { BaseEntity, EntitySchema, type QueryRunner } from 'typeorm';
+import { z } from 'zod';
 import {
   defineTypeOrmService,
   type PrincipalState,
@@ -20,13 +22,18 @@ import { appendOrderEvent } from '../support/orders.js';
 
 const Note = new EntitySchema<{ text: string }>({ name: 'note', columns: { text: { type: 'text', primary: true } } });
 
+class Draft extends BaseEntity {
+  declare text: string;
+}
+const drafts = new EntitySchema({ name: 'Draft', target: Draft, tableName: 'note', columns: Note.options.columns });
+
 class CreateNotes1770000000000 {
   up = (runner: QueryRunner) => runner.query('create table note (text text primary key)');
   down = (runner: QueryRunner) => runner.query('drop table note');
 }
 
 const notes = (adapters: TypeOrmServiceDefinition['adapters']) =>
-  defineTypeOrmService({ name: 'notes', entities: [Note], migrations: [CreateNotes1770000000000], adapters });
+  defineTypeOrmService({ name: 'notes', entities: [Note, drafts], migrations: [CreateNotes1770000000000], adapters });
 
 describe('An added service', () => {
   const order = bareService('order');
@@ -52,6 +59,10 @@ describe('An added service', () => {
       .on('notes.added', ({ subject }) => heard.add(subject))
       .on('order.delivered', async ({ data }, _tx, { attempt }) => {
         await write(`delivered ${data.amount}`);
+        failOnce(attempt);
+      })
+      .on('notes.drafted', async (_event, tx, { attempt }) => {
+        await tx.create(Draft, { text: `draft ${attempt}` }).save();
         failOnce(attempt);
       })
       .on('notes.refused', () => Promise.reject(new PermanentError('refused')))
@@ -136,8 +147,10 @@ describe('An added service', () => {
   it('runs them in the transaction that a handler without one opens at its end', async () => {
     await publish('notes.called', 'called');
     await heard.until((all) => all.includes('called'));
-    const sameTransaction = `select from note, eventing.inbox
-                             where text = 'called' and inbox.service = 'notes.calls' and inbox.xmin::text = note.xmin::text`;
+    // The note and its event have the id of their savepoint, and the log also has that of the whole transaction.
+    const sameTransaction = `select from note, eventing.event_log, eventing.inbox
+                             where text = 'called' and event_log.xmin::text = note.xmin::text
+                               and inbox.service = 'notes.calls' and inbox.xmin::text = transaction_id::xid::text`;
     expect(await unitOfWork.manager.query(sameTransaction)).not.to.have.length(0);
   });
 
@@ -164,6 +177,23 @@ describe('An added service', () => {
     expect(await failureOf(() => unitOfWork.run(work))).to.equal('afterwards');
     expect(await isStored('nested')).to.equal(false);
     expect(await unitOfWork.manager.query(`select from eventing.event_log where subject = 'nested'`)).to.have.length(0);
+  });
+
+  it('undoes only the writes and events of a nested call that fails, even if it was started together with others', async () => {
+    const fail = async () => {
+      await write('failed part');
+      throw new Error('no');
+    };
+    await unitOfWork.run(() => Promise.allSettled([write('first part'), unitOfWork.run(fail), write('last part')]));
+    const stored = `select text from note where text like '% part' union all select subject from eventing.event_log where subject like '% part'`;
+    const texts = (await unitOfWork.manager.query<{ text: string }[]>(stored)).map(({ text }) => text);
+    expect(texts).to.have.members(['first part', 'last part', 'first part', 'last part']);
+  });
+
+  it("saves a BaseEntity in the handler's transaction", async () => {
+    await publish('notes.drafted', 'draft');
+    await until(() => isStored('draft 2'));
+    expect(await isStored('draft 1')).to.equal(false);
   });
 
   it('refuses to publish outside a transaction, and to write after it has ended', async () => {
@@ -216,6 +246,41 @@ describe('A mistake in an added service', () => {
       adapters: ignore,
     });
     expect(await failureOf(() => startHost([service]))).to.contain('the column "body" of the entity note does not exist');
+  });
+
+  it("stops the start: a timestamp without a zone, unless the process has the database's zone", async () => {
+    class CreateVisits1770000000000 {
+      up = (runner: QueryRunner) => runner.query('create table visit (at timestamp primary key)');
+      down = ignore as never;
+    }
+    const entity = new EntitySchema<{ at: Date }>({ name: 'visit', columns: { at: { type: 'timestamp', primary: true } } });
+    const service = defineTypeOrmService({
+      name: 'visits',
+      entities: [entity],
+      migrations: [CreateVisits1770000000000],
+      adapters: ignore,
+    });
+    const { TZ } = process.env;
+    try {
+      process.env['TZ'] = 'Pacific/Marquesas';
+      const failure = await failureOf(() => startHost([service]));
+      expect(failure).to.contain('the column "at" of the entity visit is a timestamp without a time zone');
+      process.env['TZ'] = /set TZ=(\S+)/.exec(failure)?.[1];
+      await startHost([service]);
+    } finally {
+      if (TZ === undefined) delete process.env['TZ'];
+      else process.env['TZ'] = TZ;
+    }
+  });
+
+  it('publishes the version of a defineEvent whose bare schema it lists', async () => {
+    const given = defineEvent('gifts.given', z.object({}), { description: 'A gift.', version: 2, upcasters: { 1: () => ({}) } });
+    const service = defineTypeOrmService({ name: 'gifts', events: { [given.type]: given.data }, adapters: ignore });
+    const unitOfWork = (await startHost([service])).get(service, TypeOrmUnitOfWork);
+    await unitOfWork.run(() => unitOfWork.publish({ type: given.type, subject: 'A-1', data: {} }));
+    expect(await unitOfWork.manager.query('select schema_version from eventing.event_log')).to.deep.equal([
+      { schema_version: 2 },
+    ]);
   });
 
   it('is logged once: a published type that the service does not declare', async () => {
