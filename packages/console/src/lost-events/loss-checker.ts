@@ -5,6 +5,7 @@ import { InProcessBroker } from '../queues/in-process.js';
 import { RabbitMqBroker } from '../rabbitmq/broker.js';
 import { Comparison } from './comparison.js';
 import { ConsumerView } from './consumer-view.js';
+import { KeptEvents } from './kept-events.js';
 import { checkWitnesses, listMissing, type PermanentLog, readPermanentLog } from './log-witnesses.js';
 import { checksUntilLost, type MissingEvents } from './missing-events.js';
 import { MissingEventsStore } from './missing-events-store.js';
@@ -34,6 +35,7 @@ export class LossChecker {
   /** By service: why its checks fail, and how many in a row have failed. */
   failures: ReadonlyMap<string, { readonly reason: string; readonly checks: number }> = new Map();
   private readonly stores = new Map<string, MissingEventsStore>();
+  private readonly kept = new KeptEvents();
   private readonly intervalMs: number;
   private timer: NodeJS.Timeout | undefined;
   private checking: Promise<void> | undefined;
@@ -122,7 +124,10 @@ export class LossChecker {
     if (publishers.length === 0) return;
     const loaded = await store.load();
     const comparison = new Comparison(new ConsumerView(subscription, publishers, broker), loaded.account, this.intervalMs);
-    await store.save(loaded, await comparison.run());
+    const missing = await comparison.run();
+    if (!(await store.save(loaded, missing)) || this.options.readOnly) return;
+    for (const { database } of publishers)
+      if (!this.options.keepsLog?.(database.service)) await this.kept.keep(database, subscription, missing.entries);
   }
 
   /** Checks that the publishers' logs still have the newest events that the consumer has handled. */

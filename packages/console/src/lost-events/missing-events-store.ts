@@ -55,7 +55,7 @@ export class MissingEventsStore {
   /** Resolves with false, and saves nothing, if the record has changed since it was loaded. */
   async save(loaded: Loaded, account: MissingEvents): Promise<boolean> {
     if (isDeepStrictEqual(loaded.account, account)) return true;
-    if (this.readOnly || !(await this.mayWrite())) {
+    if (this.readOnly || !(await mayWriteAccounts(this.database))) {
       if (this.known !== loaded) return false;
       this.known = { ...loaded, account };
       return true;
@@ -85,15 +85,15 @@ export class MissingEventsStore {
     let loaded = await this.load();
     while (!(await this.save(loaded, change(loaded.account)))) loaded = await this.load();
   }
-
-  private async mayWrite(): Promise<boolean> {
-    const rows = await this.database.query({
-      text: `select 1 from unnest(array['select', 'insert', 'update']) privilege
-             having bool_and(has_table_privilege(to_regclass('eventing.consumer_accounts'), privilege))
-               and current_setting('transaction_read_only') = 'off'`,
-    });
-    return rows.length > 0;
-  }
 }
+
+export const mayWriteAccounts = async (database: ServiceDatabase): Promise<boolean> => {
+  const rows = await database.query({
+    text: `select 1 from unnest(array['select', 'insert', 'update']) privilege
+           having bool_and(has_table_privilege(to_regclass('eventing.consumer_accounts'), privilege))
+             and current_setting('transaction_read_only') = 'off'`,
+  });
+  return rows.length > 0;
+};
 
 const isLetter = ({ state }: Entry): boolean => state === 'dead letter';

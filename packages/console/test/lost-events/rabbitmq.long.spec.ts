@@ -165,6 +165,11 @@ describe('The check for lost events on RabbitMQ', () => {
       expect(await system.findLost()).to.deep.equal(['a']);
       await system.crm().erase({ subject: 'a' });
     },
+    'a dead letter that was erased': async () => {
+      await makeDeadLetter();
+      expect(await system.create('mail').erase({ subject: 'a' })).to.deep.equal({ deleted: 1, remaining: 0 });
+      await system.untilLength('.dlq', 0);
+    },
     'a record that retention has deleted before it was made longer': async () => {
       await system.consume();
       await handle('a');
@@ -331,6 +336,24 @@ describe('The check for lost events on RabbitMQ', () => {
     await system.consume();
     expect(await system.findLost()).to.deep.equal(['lost']);
     expect(await readWarnings()).to.deep.equal([]);
+  });
+
+  it('keeps a lost event beyond the retention of its publisher, until it has been resent', async () => {
+    await system.consume();
+    await system.lose('a');
+    await handle('b');
+    expect(await system.findLost()).to.deep.equal(['a']);
+    const untilLogHas = async (ids: readonly string[]) => {
+      await system.restartPublisher({ retention: { eventsMs: 0 } });
+      const read = async () => (await system.pools.crm.query<{ id: string }>('select id from eventing.event_log')).rows;
+      await until(read, (rows) => rows.map(({ id }) => id).join() === ids.join());
+    };
+    await untilLogHas(['a']);
+    expect(await system.findLost()).to.deep.equal(['a']);
+    await system.ops.call('POST', '/lost-events/resend', {});
+    await system.untilRow(`inbox where id = 'a'`);
+    expect(await system.findLost()).to.deep.equal([]);
+    await untilLogHas([]);
   });
 
   it('finds a retry that was purged, once it is due, and resends it', async () => {

@@ -143,25 +143,29 @@ const deleteBatch = ({ table, column, condition = 'true', indexed = 'true', reco
     from deleted`;
 };
 
-/**
- * Expires the events of a service that uses `createEventing`, `ms` after they were appended. Only published events expire: the
- * relay's checkpoint must have passed them, and they must not wait as refused.
- */
-export const publishedEvents = (service: string, ms: number): Expiry => {
-  const name = literalOf(service);
-  const isOwn = `service = ${name}`;
+/** SQL: the row is an event of a service that uses `createEventing`, the relay's checkpoint has passed it, and it does not wait as refused. */
+export const isPublishedEvent = (service: string): string => {
+  const isOwn = `service = ${literalOf(service)}`;
   // The mark is not known here, so it is given as the names of its fields, and the SQL reads each field from the stored checkpoint.
   const isPassed = isIn(
     { snapshot: 'snapshot', newest: 'newest', origin: 'origin' },
     (field) => `(select ${storedMarks} #>> '{last,${field}}' from eventing.relays where ${isOwn})`,
   );
+  return `stream is null and ${isOwn} and coalesce(${isPassed}, false)
+    and not exists (select from eventing.refused_events held where held.position = event_log.position offset 0)`;
+};
+
+/** Expires published events `ms` after they were appended, except those that the console has found to be lost (see its kept-events.ts). */
+export const publishedEvents = (service: string, ms: number): Expiry => {
+  const name = literalOf(service);
   return {
     table: 'eventing.event_log',
     column: 'appended_at',
     ms,
     indexed: 'stream is null',
-    condition: `stream is null and ${isOwn} and coalesce(${isPassed}, false)
-      and not exists (select from eventing.refused_events held where held.position = event_log.position offset 0)`,
+    condition: `${isPublishedEvent(service)} and position not in (
+      select json_array_elements_text(account -> 'positions')::bigint from eventing.consumer_accounts
+      where starts_with(consumer, ${name} || ' keeps for ') and (account ->> 'until')::timestamptz > now())`,
     record: `insert into eventing.deleted_events as known (service, until) select ${name}, max(at) from deleted having count(*) > 0
              on conflict (service) do update set until = greatest(known.until, excluded.until)`,
   };

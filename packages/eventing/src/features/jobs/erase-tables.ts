@@ -1,4 +1,4 @@
-import { publishedEvents } from '../../outbox/retention.js';
+import { isPublishedEvent } from '../../outbox/retention.js';
 
 /** A table that stores something about events. All strings are SQL. */
 export interface Target {
@@ -35,7 +35,7 @@ export const waitingTablesOf = (service: string): readonly Target[] => [
     scope: 'stream is null',
     hasSubjectIndex: true,
     hasExtensions: (extensions) => `metadata -> 'extensions' @> ${extensions}`,
-    release: `eventing.release_logged_event(service, metadata ->> 'source', id, type, subject, ${publishedEvents(service, 0).condition})`,
+    release: `eventing.release_logged_event(service, metadata ->> 'source', id, type, subject, ${isPublishedEvent(service)})`,
   },
   {
     table: 'timers',
