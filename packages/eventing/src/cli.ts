@@ -13,6 +13,7 @@ import { readSchemaVersion, schemaVersions, statementsAfter } from './postgres/s
 import { followReplay, hasInstance, planReplay, type ReplayOptions } from './features/replays/replay.js';
 import { cancelReplay, listReplays, type Replay, type ReplayPlan, storeReplay } from './features/replays/replay-rows.js';
 import { listConsumers } from './runtime/subscriptions.js';
+import { brokerUrlsOf } from './runtime/options.js';
 import { createKnownQueues } from './transports/rabbitmq/known-queues.js';
 import { parseBrokerUrls } from './transports/rabbitmq/urls.js';
 
@@ -164,12 +165,11 @@ const erase = async (database: DatabaseClient, { service: only, subject, extensi
   if (extension.length > 1) throw new Error('Pass --extension only once');
   const [, name, text = ''] = /^([^=]+)=(.*)$/s.exec(extension[0] ?? '') ?? [];
   if (extension.length > 0 && !name) throw new Error('--extension must be NAME=VALUE, for example tenant=acme');
+  const urls = brokerUrlsOf({ broker: process.env['AMQP_URL'] });
   const total = { deleted: 0, remaining: 0 };
   for (const service of await servicesIn(database, only)) {
-    const { deleted, remaining } = await eraseEvents(database, service, {
-      subject,
-      ...(name && { extensions: { [name]: text } }),
-    });
+    const filter = { subject, ...(name && { extensions: { [name]: text } }) };
+    const { deleted, remaining } = await eraseEvents(database, service, filter, { urls });
     total.deleted += deleted;
     total.remaining += remaining;
   }

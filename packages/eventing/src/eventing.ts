@@ -60,6 +60,7 @@ import { replayEvents, type ReplayOptions, type ReplayResult } from './features/
 import { Clock } from './runtime/clock.js';
 import { unlessTimersAreFake } from './runtime/idle.js';
 import {
+  brokerUrlsOf,
   checkAdvance,
   checkConsumer,
   checkOptions,
@@ -235,7 +236,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   }
 
   /**
-   * Deletes what this service has stored about the matching events, except inbox records and messages in RabbitMQ. Waiting jobs
+   * Deletes what this service has stored about the matching events, except inbox records and messages that wait in RabbitMQ. Waiting jobs
    * never run. Unpublished events, running jobs and running sagas are skipped, so repeat the call until `remaining` is 0.
    *
    * @remarks
@@ -250,7 +251,8 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
    * const { remaining } = await eventing.erase({ extensions: { tenant: 'acme' } });
    */
   async erase(filter: EraseFilter): Promise<EraseResult> {
-    return eraseEvents(this.database, this.options.service, filter).catch(explainMissingSchema);
+    const broker = { urls: brokerUrlsOf(this.options), tls: this.options.tls };
+    return eraseEvents(this.database, this.options.service, filter, broker).catch(explainMissingSchema);
   }
 
   /**
@@ -469,7 +471,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
    *   for a paused or rate-limited consumer.
    * - If the service has `encode`, it runs again for each event, and `decode` sees the routing key that it returns. If `encode`
    *   throws, the replay fails.
-   * - Without `broker`, an event counts as sent only once it is handled or dead-lettered.
+   * - With `broker: 'memory'`, an event counts as sent only once it is handled or dead-lettered.
    *
    * @example
    * await eventing.replay({ to: 'search.index', since: new Date(Date.now() - 86_400_000), types: ['product.*'] });
@@ -520,7 +522,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   /**
    * For tests without RabbitMQ. Moves the clock of timers, schedules, deadlines, retries, pauses and rate limits forward, and
    * runs all work that becomes due on the way. Services in this process move together if they share a database, or share a
-   * namespace and have no broker. Rejects if `NODE_ENV` is `production`.
+   * namespace and have queues in memory. Rejects if `NODE_ENV` is `production`.
    *
    * @example
    * await eventing.advance(86_400_000); // runs the timers that are due within a day

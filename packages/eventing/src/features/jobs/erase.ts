@@ -1,11 +1,12 @@
 import { type Queryable, type Statement, withDeadlines } from '../../core/database-client.js';
 import { statementOf } from '../../postgres/sql.js';
+import { type BrokerAccess, eraseBrokerLetters } from './erase-broker-letters.js';
 import { type EraseFilter, type Filter, hasAll, hasSubject, isMatch, isOwn, parseFilter } from './erase-filter.js';
 import { eraseOrdered } from './erase-ordered.js';
 import { type Step, sweepTables } from './erase-rows.js';
 import { inBody, outcomeTables, type Target, waitingTablesOf } from './erase-tables.js';
 
-/** What `erase` resolves with. Both numbers count stored rows, so one event can count several times. */
+/** What `erase` resolves with. Both numbers count stored rows and dead letters, so one event can count several times. */
 export interface EraseResult {
   readonly deleted: number;
   /** Rows that are still in use, or were stored meanwhile. Call `erase` again until this is 0. */
@@ -16,11 +17,20 @@ export interface EraseResult {
 const countTimeoutMs = 600_000;
 
 /** Deletes what a service has stored about the matching events, in steps that each read a bounded number of rows. */
-export const eraseEvents = async (client: Queryable, service: string, given: EraseFilter): Promise<EraseResult> => {
+export const eraseEvents = async (
+  client: Queryable,
+  service: string,
+  given: EraseFilter,
+  broker: BrokerAccess,
+): Promise<EraseResult> => {
   const filter = parseFilter(service, given);
   const { deleted, remaining } = await addUp(eraseEverywhere(withDeadlines(client), filter));
   if (remaining > 0) return { deleted, remaining };
-  return { deleted, remaining: await countStored(client, filter) };
+  const stored = await countStored(client, filter);
+  if (stored > 0) return { deleted, remaining: stored };
+  // This comes last, because it reads every dead letter, and callers repeat the call while work is running.
+  const letters = await addUp(eraseBrokerLetters(withDeadlines(client), filter, broker));
+  return { deleted: deleted + letters.deleted, remaining: letters.remaining };
 };
 
 /** Follows the order in which work moves, so that a job which moves on during the erasure is found in a later table. */

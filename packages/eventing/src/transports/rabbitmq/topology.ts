@@ -64,6 +64,8 @@ const practicallyUnlimited = 1_000_000_000;
 
 const quorum = { 'x-queue-type': 'quorum' };
 
+export const deadLetterArguments: QueueArguments = { ...quorum, 'x-delivery-limit': practicallyUnlimited };
+
 // RabbitMQ 3.10 returns messages to the front of a queue that has a delivery limit. The limit is huge, because a message that reached it
 // would be dead-lettered out of its order.
 const inOrder = { 'x-single-active-consumer': true, 'x-delivery-limit': practicallyUnlimited };
@@ -85,7 +87,7 @@ export const queuesOf = (
 ): readonly QueueDefinition[] => {
   const { queue, deadLetters, retryQueue } = namesOf(namespace, service);
   return [
-    { name: deadLetters, service, role: 'dead letters', arguments: { ...quorum, 'x-delivery-limit': practicallyUnlimited } },
+    { name: deadLetters, service, role: 'dead letters', arguments: deadLetterArguments },
     {
       name: queue,
       service,
@@ -116,7 +118,7 @@ export class UnorderedQueue extends Error {
   }
 }
 
-export const replyCodes = { accessRefused: 403, notFound: 404, preconditionFailed: 406 };
+export const replyCodes = { accessRefused: 403, notFound: 404, resourceLocked: 405, preconditionFailed: 406 };
 
 /** Whether the broker answered with this AMQP reply code. */
 export const hasReplyCode = (error: unknown, code: number): boolean => isError(error) && 'code' in error && error.code === code;
