@@ -1,6 +1,6 @@
 import { consumerAndKey, deliveriesOf, type Delivery, groupBy, isOpen, versionsOf } from './deliveries.js';
 import type { DeadLetter } from './broker.js';
-import type { Call, Effect, History } from './history.js';
+import type { Call, History } from './history.js';
 import { checkJobs } from './jobs.js';
 import { checkRenewals } from './renewals.js';
 import { checkSagas } from './sagas.js';
@@ -72,12 +72,9 @@ const checkCalls = (history: History): readonly Violation[] => {
 };
 
 /** An event takes effect after all earlier ones of its source and subject, and never behind a dead letter. */
-const checkOrder = ({ effects, faults }: History, deliveries: readonly Delivery[]): readonly Violation[] => {
+const checkOrder = ({ effects }: History, deliveries: readonly Delivery[]): readonly Violation[] => {
   const positions = new Map(effects.map((effect, index) => [effect, index]));
   const positionsOf = (delivery: Delivery): number[] => delivery.effects.map((effect) => positions.get(effect) ?? 0);
-  // A change to RabbitMQ promises order only if the old instances stop first.
-  const isExempt = ({ event }: Delivery, overtaking: Effect): boolean =>
-    faults.some(({ kind, began, ended }) => kind === 'rolling change' && event.at < ended && overtaking.at > began);
   const subjects = groupBy(
     deliveries.filter(({ isOrdered }) => isOrdered),
     ({ consumer, event }) => `${consumer} ${event.source} ${event.subject}`,
@@ -91,7 +88,7 @@ const checkOrder = ({ effects, faults }: History, deliveries: readonly Delivery[
         (earlier.deadLetter !== undefined && earlier.effects.length === 0) ||
         Math.max(...positionsOf(earlier)) > own;
       if (!effect) return [];
-      const overtaken = subject.slice(0, index).find((earlier) => isOvertaken(earlier) && !isExempt(earlier, effect));
+      const overtaken = subject.slice(0, index).find(isOvertaken);
       if (!overtaken) return [];
       const problem = `took effect before ${overtaken.event.key}, an earlier event of ${delivery.event.subject}`;
       return [{ kind: 'disorder', about: consumerAndKey(effect), problem, at: effect.at }];

@@ -296,10 +296,9 @@ describe('checks of the library', () => {
         expect(found({ ...swapped, versions: ordered, sent: [event('e1'), event('e2', other)] })).to.deep.equal([]);
     });
 
-    it('is checked across the change to RabbitMQ, except for events that a rolling change has met', () => {
+    it('is checked across the change to RabbitMQ', () => {
       const after = (change: PastFault) => found({ ...swapped, versions: ordered, faults: [change] });
-      expect(after(fault('rolling change', 4, 8))).to.deep.equal([]);
-      for (const change of [fault('change', 4, 8), fault('rolling change', 1, 4), fault('rolling change', 7, 9)])
+      for (const change of [fault('change', 4, 8), fault('rolling change', 4, 8)])
         expect(after(change)).to.deep.equal(['disorder: books e2']);
     });
 

@@ -1,7 +1,7 @@
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { withChannel } from '../../../src/testing/index.js';
-import { gate, Services, subjects, textOf, writeEffect } from '../../support/services.js';
+import { countOf, gate, Services, subjects, textOf, writeEffect } from '../../support/services.js';
 
 describe("The change from broker: 'postgres' to RabbitMQ", () => {
   let services: Services;
@@ -45,6 +45,28 @@ describe("The change from broker: 'postgres' to RabbitMQ", () => {
       expect(await services.effects(published.length)).to.deep.equal(published);
       expect(services.errors.all).to.deep.equal([]);
     });
+
+  it('keeps the order of a subject when an old instance of the publisher takes over from a new one', async () => {
+    const openDepot = (broker: string | undefined) => {
+      const eventing = services.open({ service: 'depot', broker });
+      eventing.consumer('stock', { ordered: true }).on('thing.*', writeEffect);
+      return eventing;
+    };
+    const [changed, old] = [services.open(), services.open({ broker: 'postgres' })];
+    await changed.start();
+    await until(async () => (await countOf(services, 'relays where leader is not null')) === 1);
+    await old.start();
+    for (const depot of [openDepot('postgres'), openDepot(services.broker)]) {
+      await depot.start();
+      await depot.stop();
+    }
+    await services.publish(changed, ['a1']);
+    await changed.stop();
+    await services.publish(old, ['a2']);
+    await until(async () => (await old.status()).pending === 0);
+    await openDepot(services.broker).start();
+    expect(await services.effects(2)).to.deep.equal(['a1', 'a2']);
+  });
 
   it('calls a handler once for an event that takes both ways, and then leaves the tables out', async () => {
     const calls: string[] = [];
