@@ -14,7 +14,9 @@ export class Signups {
       .saga('signup', { steps: ['confirming'] })
       .start('signup.requested', (_, begin) => begin('confirming', {}).deadline(3 * 86_400_000))
       .on('confirming', 'signup.confirmed', (_, saga) => saga.publish('signup.completed', {}).done())
-      .onDeadline((saga) => saga.fail('not confirmed'));
+      .onDeadline((saga) => saga.fail('not confirmed'))
+      // A late confirmation leaves nothing to undo.
+      .on('failed', 'signup.confirmed', () => undefined);
   }
 
   record(type: 'signup.requested' | 'signup.confirmed', email: string) {

@@ -33,7 +33,8 @@ const signup = eventing
   .onDeadline((saga) => saga.fail('too slow'))
   // An answer can come after the deadline.
   .on('failed', 'seat.reserved', (_, saga) => saga.publish('seat.release', {}))
-  .on('failed', 'card.charged', (_, saga) => saga.publish('card.refund', {}));
+  .on('failed', 'card.charged', (_, saga) => saga.publish('card.refund', {}))
+  .on('failed', 'card.declined', () => undefined);
 
 eventing.on('account.activate', ({ subject }, tx) => tx.query('insert into accounts values ($1)', [subject]));
 

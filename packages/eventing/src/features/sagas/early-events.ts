@@ -125,6 +125,11 @@ export class EarlyEvents {
       if (event.status === 'waiting' || (index === 0 && hasHandlerRun)) await this.offer(event, index);
   }
 
+  /** Offers all matching events at once, for events whose order does not matter. */
+  async offerAll(matches: (type: string) => boolean): Promise<void> {
+    for (const event of this.events) if (event.status === 'waiting' && matches(event.type)) await this.offer(event, 0);
+  }
+
   async offer(early: EarlyEvent, ahead: number): Promise<void> {
     const event = await this.read(early);
     // The event expired just before the saga started.

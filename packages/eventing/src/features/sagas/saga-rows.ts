@@ -15,6 +15,8 @@ export interface SagaKey {
 export interface SagaEvent {
   readonly type: string;
   readonly data: object;
+  /** A stored compensation keeps the version that its data has. Default 1. */
+  readonly version?: number;
 }
 
 export interface SagaRow extends SagaKey {
@@ -91,6 +93,18 @@ export const lockOrInsertSaga = (tx: Queryable, key: SagaKey): Promise<SagaRow |
     `insert into eventing.sagas (consumer, subject, step, since) values ($1::text, $2::text, '${notStarted}', ${now})
      on conflict (consumer, subject) do update set ignored = sagas.ignored returning ${columns}`,
   );
+
+/** The last changes of step, oldest first, each with the event that caused it. */
+export const readHistory = async (
+  tx: Queryable,
+  { consumer, subject }: SagaKey,
+): Promise<readonly Readonly<Record<'step' | 'type' | 'eventId', string>>[]> => {
+  const [row] = await tx.query<{ history: string }>({
+    text: `select history::text as history from eventing.sagas where ${isSaga}`,
+    values: [consumer, subject],
+  });
+  return JSON.parse(row?.history ?? '[]') as Record<'step' | 'type' | 'eventId', string>[];
+};
 
 export const deleteSaga = (tx: Queryable, { consumer, subject }: SagaKey): Promise<unknown> =>
   tx.query({ text: `delete from eventing.sagas where ${isSaga} and ${isOpen}`, values: [consumer, subject] });

@@ -69,7 +69,9 @@ export interface Saga<
    * - Such an early event is kept for as long as its saga runs. When a step can handle it, it gets a transaction of its own.
    * - If its handler fails, the early event is retried and dead-lettered as usual, and other early events continue. It also stays
    *   stored, so it is tried again at the next change of step.
-   * - When the saga ends, its early events are counted and deleted, unless they have a handler for `done` or `failed`.
+   * - When the saga ends, its remaining early events and all later events go to the handlers for `done` or `failed`. Without
+   *   a handler, a saga that is done only counts them. If the saga has failed, an answer that it has not handled before becomes a
+   *   dead letter, because it may report work that must be undone.
    * - If an event finds no saga and is older than `retention.inboxMs`, its saga may have ended and expired, so `onError` is told.
    */
   on<At extends Step | 'done' | 'failed', Type extends string>(

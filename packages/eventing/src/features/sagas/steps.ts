@@ -7,13 +7,14 @@ import { extensionsOf, type ExtensionValues } from '../../core/extensions.js';
 import { toText } from '../../core/thrown.js';
 import { checkEvent, checkText, type Schema, validate } from '../../core/validation.js';
 import type { HandlerContext } from '../../engine/consumer-types.js';
+import { PermanentError } from '../../engine/failures.js';
 import { storable } from '../../postgres/sql.js';
 import type { Clock } from '../../runtime/clock.js';
 import type { Writer } from '../../runtime/writer.js';
 import { Decision, type Rules } from './decision.js';
 import { type EarlyEvent, EarlyEvents, earlyIdOf } from './early-events.js';
 import { isEnd, keyPrefixOf, notStarted, timerTypes } from './names.js';
-import { deleteSaga, lockOrInsertSaga, lockSaga, type SagaChange, type SagaRow, saveSaga } from './saga-rows.js';
+import { deleteSaga, lockOrInsertSaga, lockSaga, readHistory, type SagaChange, type SagaRow, saveSaga } from './saga-rows.js';
 
 /** What a saga uses of its service. */
 export interface SagaService<Tx> extends HandlerService<Tx> {
@@ -112,14 +113,15 @@ class Step<Tx> {
     const stored = early.isEmpty ? undefined : early.find(earlyIdOf(event));
     const handler = saga.handlerOf(row.step, event.type);
     if (handler && early.countAhead(stored) === 0) return this.handle(event, handler, stored);
-    // The event cannot be handled now, so it is ignored or kept as an early event. A type that no step awaits can only be a start.
+    // The event cannot be handled now, so it is ignored, dead-lettered or kept as an early event. A type that no step awaits can only be a start.
     const isSecondStart = !saga.awaits(event.type);
     if (isSecondStart)
       this.service.onError(
         new Error(`${event.type} ${event.id} is ignored: the saga ${saga.consumer} of "${row.subject}" has already started`),
         { part: 'handler', consumer: saga.consumer, ...contextOf(event) },
       );
-    if (isSecondStart || (!handler && isEnd(row.step))) return this.save({ ignored: 1 });
+    if (isSecondStart) return this.save({ ignored: 1 });
+    if (!handler && isEnd(row.step)) return this.dismiss(event, stored);
     if (!stored) {
       await this.checked(event);
       await early.add(event);
@@ -136,6 +138,7 @@ class Step<Tx> {
     if (!stored) return;
     this.checkStep();
     const handler = saga.handlerOf(row.step, stored.type);
+    if (!handler && row.step === 'failed') return this.dismiss(await early.read(stored), stored);
     if (!handler) {
       await early.withdrawOffers([stored]);
       return this.save({});
@@ -161,6 +164,34 @@ class Step<Tx> {
     const { event, row } = this.locked;
     if (row.step === notStarted || isEnd(row.step)) return;
     await this.decide(event, row.state, (saga) => saga.fail((event.data as { reason?: unknown } | null)?.reason));
+  }
+
+  /**
+   * Ignores an event for which the ended saga has no handler. But a new answer to a failed saga may report work that nobody will undo, such as a
+   * charge, so it becomes a dead letter.
+   */
+  private async dismiss(event: CloudEvent | undefined, stored: EarlyEvent | undefined): Promise<void> {
+    const { row } = this.locked;
+    if (event && row.step === 'failed' && (await this.isNewAnswer(event)))
+      throw new PermanentError(
+        `The saga ${row.consumer} of "${row.subject}" has failed, and has no handler for the late ${event.type}. Add on('failed', '${event.type}', …) to undo what it reports, and redrive it. If there is nothing to undo, that handler can be empty.`,
+      );
+    await this.early.remove((one) => one === stored);
+    await this.save({ ignored: 1 });
+  }
+
+  /**
+   * A service may repeat its answer under another id, so a type that has moved the saga counts as handled. The exception is a type that the saga
+   * was waiting for again when something else failed it.
+   */
+  private async isNewAnswer({ id, type, source }: CloudEvent): Promise<boolean> {
+    if (source === timerSource) return false;
+    const history = await readHistory(this.locked.statements, this.locked.row);
+    const handled = history.filter((entry) => entry.type === type);
+    if (handled.length === 0) return true;
+    if (handled.some(({ eventId }) => eventId === id) || history.at(-1)?.type === type) return false;
+    const lastStep = history.at(-2)?.step;
+    return lastStep !== undefined && this.saga.handlerOf(lastStep, type) !== undefined;
   }
 
   /** An event that is older than the inbox's retention is not early. Its saga has probably ended and expired, so nothing will ever handle it. */
@@ -238,7 +269,9 @@ class Step<Tx> {
       // An unknown type was stored by a newer instance. Offer it, so that such an instance can decide.
       const takes = (type: string): boolean => saga.handlerOf(step, type) !== undefined || !saga.awaits(type);
       if (change.step) await early.withdrawOffers();
-      if (isEnd(step)) ignored += await early.remove(({ type }) => !takes(type));
+      if (step === 'done') ignored += await early.remove(({ type }) => !takes(type));
+      // A leftover of a failed saga may have to become a dead letter, so it needs a timer of its own. See `dismiss`.
+      if (step === 'failed') await early.offerAll((type) => !takes(type));
       await early.offerNext(takes, hasHandlerRun);
     }
     await saveSaga(statements, row, { ...change, ignored, hasEvents: !early.isEmpty });
@@ -289,7 +322,7 @@ class Step<Tx> {
     const check: Rules['check'] = async (event) => {
       const checked = await checkEvent(event, types.schemaOf, namespace);
       types.check(event.type);
-      return checked;
+      return { type: checked.type, data: checked.data, version: types.versionOf(checked.type) };
     };
     return { steps: this.saga.steps, state: this.saga.state, check };
   }
@@ -309,13 +342,8 @@ class Step<Tx> {
   }
 
   /** The event as its schema returns it. An early one is stored as it came, so that the schema transforms it once. */
-  private async checked(event: CloudEvent): Promise<CloudEvent> {
-    const schema = this.service.types.schemaOf(event.type);
-    if (!schema) return { ...event };
-    const data = await validate(schema, event.data).catch((error: unknown) => {
-      throw new UnreadableMessage('invalid', `data of ${event.type}: ${toText(error)}`, { cause: error });
-    });
-    return { ...event, data };
+  private checked(event: CloudEvent): Promise<CloudEvent> {
+    return this.service.types.read(event, this.service.namespace);
   }
 }
 

@@ -116,7 +116,15 @@ describe('sagas', () => {
     it('rolls back a step with a mistake, and names it', async () => {
       const { database, namespace } = services;
       const events = { 'signup.requested': z.object({ n: z.number() }), 'card.charge': z.object({ cents: z.number() }) };
-      const eventing = createEventing({ service: 'shop', namespace, database, events, strict: true, onError: () => undefined });
+      const eventing = createEventing({
+        service: 'shop',
+        namespace,
+        database,
+        broker: 'memory',
+        events,
+        strict: true,
+        onError: () => undefined,
+      });
       opened.push(eventing);
       type Careless = Record<'goTo' | 'publish' | 'undoWith' | 'deadline' | 'done', (...args: unknown[]) => Careless>;
       const mistakes: Record<string, (saga: Careless) => unknown> = {

@@ -35,7 +35,8 @@ export const declareSignup = (
     .on('charging', 'card.declined', (_, saga) => note('declined', saga.fail('declined')))
     .onDeadline((saga) => note('deadline', saga.fail('too slow')))
     .on('failed', 'seat.reserved', (_, saga) => note('late-reserved', saga.publish('seat.release', {})))
-    .on('failed', 'card.charged', (_, saga) => note('late-charged', saga.publish('card.refund', {})));
+    .on('failed', 'card.charged', (_, saga) => note('late-charged', saga.publish('card.refund', {})))
+    .on('failed', 'card.declined', () => undefined);
 };
 
 /** Publishes an event of the subject `a`. */

@@ -101,7 +101,7 @@ describe('sagas', () => {
     });
 
   describe('early events', () => {
-    it('offers them after each change of step, and counts those that the end does not take', async () => {
+    it('offers them after each change of step, and passes the leftovers to the end', async () => {
       const eventing = open();
       const signup = declareSignup(eventing);
       await eventing.start();
@@ -110,7 +110,7 @@ describe('sagas', () => {
       expect((await details())?.waiting).to.have.length(4);
       await play('signup.requested');
       expect(await services.effects()).to.deep.equal(['a start', 'a reserved', 'a declined', 'a late-charged']);
-      expect(await details()).to.deep.include({ step: 'failed', waiting: [], ignored: 1 });
+      expect(await details()).to.deep.include({ step: 'failed', waiting: [], ignored: 0 });
     });
 
     it('keeps one of a type that the instance which ends the saga does not know', async () => {
@@ -170,7 +170,7 @@ describe('sagas', () => {
       const doubled = z.number().transform((n) => 2 * n);
       const { database, namespace } = services;
       const events = { 'seat.reserved': z.object({ n: doubled }) };
-      const eventing = createEventing({ service: 'shop', namespace, database, events });
+      const eventing = createEventing({ service: 'shop', namespace, database, broker: 'memory', events });
       opened.push(eventing);
       const seen: number[] = [];
       const signup = eventing
