@@ -1,8 +1,7 @@
 import { catalog } from '@ordermill/contracts';
 import { EventBus, PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
 import { Clock, IdGenerator } from '@ordermill/kernel';
-import { defineService, together } from '@ordermill/service-kit';
-import { z } from 'zod';
+import { defineService, retentionSettings, together } from '@ordermill/service-kit';
 import { eventStoreRoutes } from './adapters/http/routes.js';
 import { UnappliedEvents } from './adapters/legacy/unapplied-events.js';
 import { ReplayRunner } from './adapters/messaging/replay-runner.js';
@@ -12,7 +11,7 @@ import { migrations } from './adapters/postgres/migrations/index.js';
 import { PostgresReplays } from './adapters/postgres/replays.js';
 import { EventBusQueues } from './adapters/queues/event-bus-queues.js';
 import { AppendEvent } from './application/append-event.js';
-import { ManageReplays } from './application/manage-replays.js';
+import { InboxRetention, ManageReplays } from './application/manage-replays.js';
 import { EventArchive } from './application/ports/event-archive.js';
 import { Replays, ServiceQueues } from './application/ports/replays.js';
 import { RunReplay } from './application/run-replay.js';
@@ -20,12 +19,14 @@ import { RunReplay } from './application/run-replay.js';
 export const eventStoreModule = defineService({
   name: 'event-store',
   catalog,
-  settings: z.object({}),
+  settings: retentionSettings,
   projections: [],
   migrations,
   otherStreams: ['posted'],
 
-  wire: ({ use, provide }) => {
+  wire: ({ use, provide, value }, { INBOX_RETENTION_DAYS }) => {
+    value(InboxRetention, { days: INBOX_RETENTION_DAYS });
+
     // Ports and their adapters
     provide(EventArchive, PostgresEventArchive, PostgresUnitOfWork);
     provide(Replays, PostgresReplays, PostgresUnitOfWork);
@@ -33,7 +34,7 @@ export const eventStoreModule = defineService({
 
     // Use cases
     use(AppendEvent, EventArchive, Clock);
-    use(ManageReplays, EventArchive, Replays, IdGenerator, Clock);
+    use(ManageReplays, EventArchive, Replays, IdGenerator, Clock, InboxRetention);
     use(RunReplay, EventArchive, Replays, ServiceQueues, Clock);
 
     // Adapters that the service runs

@@ -52,7 +52,8 @@ Options
   --id ID        with discard: the id of the event
   --pattern P    with consumers remove: only this pattern
   --force        with consumers remove: even if events or sagas remain; without --pattern they are deleted
-                 with republish --to: even if inbox records have expired, so events may take effect twice
+                 with republish --to: even if inbox records have expired, so events may take effect twice;
+                 events whose dead letters were discarded are handled too
   -h, --help     prints this help
 
 All commands except sql need the npm package "pg".`;
@@ -293,6 +294,10 @@ const run = async (): Promise<number> => {
         if (to === undefined || !type)
           throw new Error('--to and --type belong together: name the consumer and the event types to send to it');
         const options = { to: to.trim(), since, types: type.map((one) => one.trim()), force };
+        if (force)
+          process.stderr.write(
+            'With --force, old events may take effect twice, and events whose dead letters were discarded are handled too.\n',
+          );
         await withDatabase(url, (database) => replayTo(database, values.service, options));
         return 0;
       }

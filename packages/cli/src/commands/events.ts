@@ -4,6 +4,7 @@ import {
   CommandFailure,
   count,
   follow,
+  forceWarning,
   numberIn,
   numberText,
   printResult,
@@ -29,6 +30,7 @@ interface ReplayOptions {
   readonly subject?: string;
   readonly from?: number;
   readonly to?: number;
+  readonly force?: true;
   readonly follow?: true;
 }
 
@@ -59,6 +61,7 @@ export const addEventCommands = (program: Command, connect: () => Session): void
     .option('--subject <id>', 'only events about this subject, such as the id of an order', trimmed)
     .option('--from <position>', 'first position (default: the oldest event)', position)
     .option('--to <position>', 'last position (default: the newest event)', position)
+    .option('--force', 'also replay events that the inbox has forgotten, which may take effect twice, and discarded events')
     .option('--follow', 'show the progress until the replay ends')
     .action((service: string, options: ReplayOptions) => replay(connect(), service, options));
 
@@ -124,8 +127,9 @@ const eventTable = (events: readonly ArchivedEvent[]): readonly string[] =>
 
 const replay = async (session: Session, service: string, options: ReplayOptions): Promise<void> => {
   const { client, interrupted } = session;
-  const { type: types, subject, from, to } = options;
-  const body = { service, types, subject, from, to };
+  const { type: types, subject, from, to, force } = options;
+  const body = { service, types, subject, from, to, force };
+  if (force) warn(session, forceWarning);
   const started = await client.call(eventOperations.startReplay, replayResponse, { body });
   const { id } = started;
   if (!options.follow)

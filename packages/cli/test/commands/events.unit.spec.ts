@@ -79,6 +79,12 @@ describe('ordermill events', () => {
     expect(api.lines).to.deep.equal(['POST /api/events/replays']);
   });
 
+  it('says what --force does, and passes it on', async () => {
+    api.answerWith([202, replay('waiting', 0)]);
+    expect((await events(['replay', 'voucher', '--force'])).stderr).to.contain('dead letters were discarded are handled too');
+    expect(api.requests[0]?.body).to.deep.equal({ service: 'voucher', force: true });
+  });
+
   it('follows a replay to its end while the event store restarts', async () => {
     api.answerWith(
       [202, replay('waiting', 0)],

@@ -4,7 +4,7 @@ export { addConsumerCommands } from './commands/consumers.js';
 export { addDeadLetterCommands } from './commands/dead-letters.js';
 export { addJourneyCommand } from './commands/journey.js';
 export { addLostEventCommands } from './commands/lost-events.js';
-export { addReplayCommands } from './commands/replays.js';
+export { addReplayCommands, forceWarning } from './commands/replays.js';
 export { addRetryCommands } from './commands/retries.js';
 export { addSagaCommands } from './commands/sagas.js';
 export { addScheduleCommands } from './commands/schedules.js';

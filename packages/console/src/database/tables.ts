@@ -33,3 +33,6 @@ export const isOwner = (service: string): string =>
   `exists (select from pg_attrdef join pg_attribute on attrelid = adrelid and attnum = adnum
            where adrelid = 'eventing.event_log'::regclass and attname = 'service'
              and pg_get_expr(adbin, adrelid) = quote_literal(${service}::text) || '::text')`;
+
+/** SQL: an inbox record is that of a handled event. The record of a discarded or erased event has no attempts. */
+export const wasHandled = 'tries is distinct from 0';

@@ -8,7 +8,16 @@ import type {
   RedriveManyResponse,
   RedriveOneBody,
 } from '@ordermill/contracts/library';
-import { crashKeysOf, discardHeldEvent, forgetTries, retryHeldEvent } from '@ordermill/eventing/internal';
+import {
+  crashKeysOf,
+  type DiscardedEvent,
+  discardHeldEvent,
+  forgetTries,
+  overrideDiscards,
+  readEnvelope,
+  recordDiscards,
+  retryHeldEvent,
+} from '@ordermill/eventing/internal';
 import { DomainError, isError } from '@ordermill/kernel';
 import { anyApplication, type Application } from '../application.js';
 import { findHeldLetter, findHoldingLetters } from '../consumers/held-events.js';
@@ -252,16 +261,26 @@ const prepareAction = async (
   const entryIds = await database.record(
     letters.map(({ id, eventId, type }) => ({ at, actor, action, letterId: id, eventId, eventType: type })),
   );
+  const events = letters.flatMap((letter) => identifyEvent(letter) ?? []);
   if (action === 'discard') {
+    await recordDiscards(database, consumer, events);
     for (const uuid of await findHoldingLetters(database, consumer, letters)) await discardHeldEvent(database, consumer, uuid);
     return;
   }
+  // An event can have several dead letters, and another one may have been discarded.
+  await overrideDiscards(database, consumer, events);
   await keepErrors(database, letters, entryIds);
   // An event that crashed its process would be dead-lettered again at once, unless its count of crashes is reset.
   for (const { body, eventId } of letters.filter(({ reason }) => reason === 'crashed')) {
     // The shop and earlier releases keep that count under the body alone.
     for (const key of [body, ...crashKeysOf(eventId ?? '', body)]) await forgetTries(database, consumer, key);
   }
+};
+
+/** The event of a letter as the consumer's inbox knows it. Undefined for a message that is no event. */
+const identifyEvent = ({ body, source, eventId: id }: DeadLetter): DiscardedEvent | undefined => {
+  const event = readEnvelope(body);
+  return source && id ? { ...event, source, id } : event;
 };
 
 /** After a dead-letter queue was purged, the failed event of an ordered consumer still holds its subject. Throws `dead_letter_not_found`. */

@@ -10,6 +10,8 @@ export interface DeadLetter {
   readonly type: string | null;
   readonly subject: string | null;
   readonly eventId: string | null;
+  /** The event's source as the consumer read it, which its own `decode` may have chosen. Letters of earlier releases lack it. */
+  readonly source?: string | undefined;
   /** Set by the service, or by RabbitMQ when it dead-letters a message itself; otherwise `unknown`. */
   readonly reason: string;
   readonly error: string;
@@ -22,12 +24,12 @@ export interface DeadLetter {
   readonly headers?: Readonly<Record<string, unknown>>;
 }
 
-export type DeadLetterSummary = Omit<DeadLetter, 'body' | 'stack' | 'routingKey' | 'headers'> & {
+export type DeadLetterSummary = Omit<DeadLetter, 'body' | 'source' | 'stack' | 'routingKey' | 'headers'> & {
   readonly errorWithCause?: string;
 };
 
 export const summaryOf = (letter: DeadLetter): DeadLetterSummary => {
-  const { body: _body, stack: _stack, routingKey: _key, headers: _headers, ...summary } = letter;
+  const { body: _body, source: _source, stack: _stack, routingKey: _key, headers: _headers, ...summary } = letter;
   return { ...summary, ...causeFieldOf(letter) };
 };
 

@@ -35,7 +35,7 @@ export const deadLetterRoutes = ({ mount }: RouteContext, actions: DeadLetterAct
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 /** The body as text, or in Base64 if it is not UTF-8; `event` is the parsed body, if it is JSON. */
-const letterResponse = (letter: DeadLetter) => {
+const letterResponse = ({ source: _source, ...letter }: DeadLetter) => {
   const { body } = letter;
   const text = orUndefined(() => utf8.decode(body));
   return {

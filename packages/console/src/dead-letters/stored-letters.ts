@@ -129,9 +129,10 @@ const deleteLetters = (database: Queryable, ids: readonly string[]): Promise<rea
     values: [`{${ids.join()}}`],
   });
 
-const originOf = (stored: string | null): Pick<DeadLetter, 'routingKey' | 'headers'> => {
-  const { envelope } = JSON.parse(stored ?? '{}') as {
+const originOf = (stored: string | null): Pick<DeadLetter, 'source' | 'routingKey' | 'headers'> => {
+  const { source, envelope } = JSON.parse(stored ?? '{}') as {
+    readonly source?: string;
     readonly envelope?: { readonly routingKey: string; readonly properties: Parameters<typeof senderHeaders>[0] };
   };
-  return envelope ? { routingKey: envelope.routingKey, headers: senderHeaders(envelope.properties) } : {};
+  return envelope ? { source, routingKey: envelope.routingKey, headers: senderHeaders(envelope.properties) } : { source };
 };

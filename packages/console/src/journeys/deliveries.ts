@@ -60,12 +60,13 @@ const describeDelivery = (event: StoredEvent, consumer: string, evidence: Eviden
     (each) => each.consumer === consumer && each.source === event.source && each.id === event.id,
   );
   // An event that was erased or discarded gets a record with no attempts, so that the consumer skips it if it arrives again.
-  if (record?.tries === 0) return { ...blank, status: 'discarded' };
-  if (record)
+  const isSkipped = record?.tries === 0;
+  if (record && !isSkipped)
     return { ...blank, status: 'handled', handledAt: record.handledAt, latencyMs: record.latencyMs, tries: record.tries };
 
   const letter = evidence.deadLetters.find(({ service, eventId }) => service === consumer && eventId === event.id);
   if (letter) return { ...blank, status: 'dead', tries: letter.tries, deadLetterId: letter.id };
+  if (isSkipped) return { ...blank, status: 'discarded' };
 
   const isRunning = evidence.running.some((each) => each.consumer === consumer && each.id === event.id);
   if (isRunning) return { ...blank, status: 'waiting', running: true };

@@ -1,4 +1,5 @@
 import { defaultRetryPolicy, type EventKey, readInFlight } from '@ordermill/eventing/internal';
+import { wasHandled } from '../database/tables.js';
 import type { RabbitMqBroker } from '../rabbitmq/broker.js';
 import { PublisherView } from './publisher-view.js';
 import type { Publisher, Subscription } from './subscription.js';
@@ -87,7 +88,7 @@ export class ConsumerView {
       text: `select distinct on (source) source, id, round(date_part('epoch', event_time) * 1000) as time,
                ceil(date_part('epoch', max(handled_at) over ()) * 1000) as until
              from (select source, id, event_time, handled_at from ${await database.handledMessages()}
-                   where handled_at > $2 and coalesce(service = $1 and source = any($3), false) and event_time is not null
+                   where handled_at > $2 and coalesce(service = $1 and source = any($3), false) and event_time is not null and ${wasHandled}
                      and not exists (select from eventing.pauses where consumer = $1 and until > now())
                    order by handled_at desc limit 5000) recent
              order by source, event_time desc, handled_at desc, length(id)`,

@@ -3,6 +3,7 @@ import type { LostEvent, LostEventList, LostEventQuery, SystemProblem } from '@o
 import { groupBy, readEventKeys } from '@ordermill/eventing/internal';
 import type { ServiceDatabase } from '../database/service-database.js';
 import { chooseByName, readAll } from '../database/services.js';
+import { wasHandled } from '../database/tables.js';
 import { serviceOf } from '../dead-letters/dead-letters.js';
 import { listMissing } from './log-witnesses.js';
 import type { LossChecker } from './loss-checker.js';
@@ -157,7 +158,7 @@ const readReplayFailure = async ({ store, publisher, lost }: Finding): Promise<r
 
 const hasHandledSince = async ({ database, consumer }: MissingEventsStore, time: number): Promise<boolean> => {
   const rows = await database.query({
-    text: `select 1 from ${await database.handledMessages()} where service = $1 and handled_at > $2 limit 1`,
+    text: `select 1 from ${await database.handledMessages()} where service = $1 and handled_at > $2 and ${wasHandled} limit 1`,
     values: [consumer, new Date(time)],
   });
   return rows.length > 0;

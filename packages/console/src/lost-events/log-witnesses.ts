@@ -1,7 +1,7 @@
 // Notices when a publisher's database was replaced, or restored from an old backup. An event that a consumer has handled is a "witness" that the
 // publisher's log once had it. If a log that is never deleted lacks its witnesses, the log has lost events.
 import type { ServiceDatabase } from '../database/service-database.js';
-import { isOwner } from '../database/tables.js';
+import { isOwner, wasHandled } from '../database/tables.js';
 import type { Witnesses } from './missing-events.js';
 import type { MissingEventsStore } from './missing-events-store.js';
 
@@ -65,7 +65,7 @@ const readNewestHandled = async (
   const rows = await database.query<{ id: string }>({
     text: `select id from unnest($4::text[]) as bound, lateral (
              select id from (select id, service from ${await database.handledMessages()}
-                             where source = $2 and id >= $3 and id < bound order by id desc limit 200) newest
+                             where source = $2 and id >= $3 and id < bound and ${wasHandled} order by id desc limit 200) newest
              where service = $1 and id ~ '^[0-9a-f]{8}-[0-9a-f]{4}-7[0-9a-f-]{21}$' order by id desc limit 1) witness`,
     values: [consumer, `/${log.database.service}`, firstIdAt(since), [firstIdAt(log.startedAt), firstIdAt(Date.now())]],
   });

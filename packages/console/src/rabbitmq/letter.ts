@@ -33,6 +33,7 @@ export const letterOf = (service: string, { content, properties }: Message): Dea
     type: textOf(ownHeader('event-type')) ?? sent?.type ?? identity.type,
     subject: textOf(ownHeader('subject')) ?? identity.subject,
     eventId: textOf(ownHeader('event-id')) ?? sent?.id ?? identity.eventId,
+    source: textOf(ownHeader('event-source')),
     ...(routingKey !== undefined && { routingKey }),
     headers: senderHeaders(properties),
     reason: textOf(ownHeader('reason')) ?? death.reason ?? 'unknown',

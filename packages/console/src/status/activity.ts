@@ -1,7 +1,7 @@
 import type { ActivityBucketResponse } from '@ordermill/contracts/library';
 import { groupBy, timerSource } from '@ordermill/eventing/internal';
 import type { ServiceDatabase } from '../database/service-database.js';
-import { isOfService, isOwner } from '../database/tables.js';
+import { isOfService, isOwner, wasHandled } from '../database/tables.js';
 
 type Bucket = Omit<ActivityBucketResponse, 'at'> & { readonly at: Date };
 
@@ -58,7 +58,8 @@ export class Activity {
       text: `select ${bucketOf('handled_at')} as at, case when isfinite(event_time) then ${latency} end as latency,
                count(*)::int as handled, (count(*) filter (where tries > 1))::int as retried
              from ${await this.database.handledMessages()}
-             where handled_at >= to_timestamp($1) and ${isOfService('$3')} and source <> $4 group by 1, 2`,
+             where handled_at >= to_timestamp($1) and ${isOfService('$3')} and source <> $4 and ${wasHandled}
+             group by 1, 2`,
       values: [first, step, this.database.service, timerSource],
     });
     return [...groupBy(counts, ({ at }) => at)].map(([at, ofBucket]) => ({

@@ -2,6 +2,7 @@ import type { SystemProblem } from '@ordermill/contracts/library';
 import { countQueues } from '@ordermill/eventing/internal';
 import { isJustSet } from '../consumers/timers.js';
 import type { ServiceDatabase } from '../database/service-database.js';
+import { wasHandled } from '../database/tables.js';
 import { holdsOldEvent } from '../lost-events/findings.js';
 import type { LossChecker } from '../lost-events/loss-checker.js';
 
@@ -73,7 +74,8 @@ const readActiveConsumers = (database: ServiceDatabase): Promise<readonly Active
 const hasFinishedWork = async (database: ServiceDatabase, { consumer, handlesBatches }: ActiveConsumer): Promise<boolean> => {
   const rows = await database.query({
     text: `select 1 as found
-           where exists (select from ${await database.handledMessages()} where service = $1 and handled_at > now() - $2::interval)
+           where exists (select from ${await database.handledMessages()}
+                         where service = $1 and handled_at > now() - $2::interval and ${wasHandled})
               or ($3 and exists (select from eventing.fired_timers where consumer = $1 and fired_at > now() - $2::interval))`,
     // The shop's services run timers apart from events, so there a fired timer does not show that events are moving.
     values: [consumer, handlesBatches ? '1 minute' : '2 minutes', !handlesBatches],

@@ -78,6 +78,10 @@ export const replayBody = z.strictObject({
   subject: z.string().min(1).max(255).nullable().default(null),
   from: position.optional(),
   to: position.optional(),
+  force: z.boolean().optional().meta({
+    description:
+      'Allows events that are older than the inbox’s retention, which the service handles a second time. It then also handles events whose dead letters were discarded.',
+  }),
 });
 
 export const replayListQuery = z.strictObject({
@@ -162,7 +166,8 @@ export const eventOperations = {
     method: 'post',
     path: '/api/events/replays',
     summary: 'Send archived events to a service again',
-    description: 'The service ignores events that it has handled. `from` and `to` are positions, both inclusive.',
+    description:
+      'The service ignores events that it has handled, so events that its inbox may have forgotten need `force`. `from` and `to` are positions, both inclusive.',
     body: replayBody,
     responses: { 202: { ...state, headers: ['Location'] } },
     examples: {

@@ -53,7 +53,7 @@ export class RunReplay {
 
       const confirms = batch.map((event, index) => {
         const mayBeRepeat = index < possibleRepeats;
-        return this.queues.send(replay.service, event, mayBeRepeat);
+        return this.queues.send(replay.service, event, mayBeRepeat, claimed.isForced);
       });
       possibleRepeats = Math.max(0, possibleRepeats - batch.length);
       position = batch.at(-1)?.position ?? position;

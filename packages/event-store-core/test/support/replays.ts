@@ -27,6 +27,7 @@ export const claimedReplay = (changes: Partial<ClaimedReplay> = {}): ClaimedRepl
   claim: 'claim',
   position: 0,
   isResumed: false,
+  isForced: false,
   ...changes,
 });
 

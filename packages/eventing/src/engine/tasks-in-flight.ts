@@ -111,8 +111,8 @@ export class TasksInFlight {
     const hasEnded = outcome.type === 'done' || outcome.type === 'park';
     if (hasEnded && event) this.slowHandlers.forgetTimeout(event);
     if (isFailed(outcome) && event) {
-      const { id, type, subject } = withGivenId(event);
-      resolve({ ...outcome, failure: { ...outcome.failure, event: { id, type, subject } } });
+      const { id, source, type, subject } = withGivenId(event);
+      resolve({ ...outcome, failure: { ...outcome.failure, event: { id, source, type, subject } } });
     } else resolve(outcome);
     task.work.onOutcome?.(outcome, event);
   }

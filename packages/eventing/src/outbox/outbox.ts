@@ -1,6 +1,7 @@
 import { type DatabaseClient, isOpen, type Statement, writeIn } from '../core/database-client.js';
 import { type CloudEvent, dataSchemaOf } from '../core/event.js';
 import type { ExtensionValues } from '../core/extensions.js';
+import { overrideDiscardsOfJobs } from '../postgres/discards.js';
 
 type NamedStatement = Statement & { readonly name: string };
 
@@ -33,7 +34,12 @@ export const appendToOutbox = async <Tx>(
   const forgotten = mayRepeatIds ? forgetFailedJob : '0';
   const statement = event && events.length === 1 ? insertOne(service, event, forgotten) : insertAll(service, events, forgotten);
   const name = mayRepeatIds ? `${statement.name}-with-ids` : statement.name;
-  return (await writeIn<{ xid: string }, Tx>(database, tx, { ...statement, name }))[0]?.xid;
+  const [row] = await writeIn<{ xid: string; forgotten: number | string }, Tx>(database, tx, { ...statement, name });
+  if (Number(row?.forgotten) > 0) {
+    const jobs = events.map(({ id, metadata }) => ({ id, source: metadata.source }));
+    await overrideDiscardsOfJobs({ query: (other) => database.queryIn(tx, other) }, jobs);
+  }
+  return row?.xid;
 };
 
 /** SQL for a RETURNING clause, where it runs once for each new event without another round trip. */
@@ -73,8 +79,8 @@ const insertAll = (service: string, events: readonly OutboxEvent[], forgotten: s
       written as (
         insert into eventing.event_log (service, id, type, schema_version, subject, time, data, metadata)
         select $1::text, id, type, coalesce(version, 1), subject, time::timestamptz, data, metadata
-        from locked, event where subjects > 0 and ${isOpen} order by place returning ${forgotten})
-      select pg_current_xact_id()::text as xid from written having count(*) > 0`,
+        from locked, event where subjects > 0 and ${isOpen} order by place returning ${forgotten} as forgotten)
+      select pg_current_xact_id()::text as xid, max(forgotten) as forgotten from written having count(*) > 0`,
   values: [service, JSON.stringify(events)],
 });
 

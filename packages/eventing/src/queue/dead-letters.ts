@@ -3,7 +3,7 @@ import { identityOf } from '../core/codec.js';
 import type { Queryable } from '../core/database-client.js';
 import { DeadLetterStore, type Envelope, type Failure, type Message } from '../core/ports.js';
 import { arrayIn, storable } from '../postgres/sql.js';
-import { base64Of, envelopeOf } from './stored-messages.js';
+import { base64Of } from './stored-messages.js';
 
 /** What the table eventing.dead_letters keeps of a failure. `storeDeadLetter` and `JobStore.deadLetter` pass it as JSON. */
 export const letterOf = (message: Pick<Message, 'body' | 'envelope' | 'earlier' | 'firstFailedAt'>, failure: Failure) => {
@@ -21,7 +21,8 @@ export const letterOf = (message: Pick<Message, 'body' | 'envelope' | 'earlier' 
     stack: textOf(stack),
     tries: (earlier?.tries ?? 0) + tries,
     failed: (earlier?.firstFailedAt ?? firstFailedAt).getTime(),
-    envelope: envelopeOf({ envelope }),
+    // The table has no column for the source, which a discard needs for the inbox record.
+    envelope: JSON.stringify({ envelope, source: event?.source }),
   };
 };
 

@@ -1,6 +1,6 @@
 import { encodeEvent } from '../core/codec.js';
 import type { CloudEvent } from '../core/event.js';
-import { type Envelope, RefusedEvent } from '../core/ports.js';
+import { type Envelope, forcedHeader, RefusedEvent } from '../core/ports.js';
 import { toText } from '../core/thrown.js';
 import { encodeWith } from './rabbitmq/encode.js';
 import { propertiesOf } from './rabbitmq/messages.js';
@@ -31,4 +31,10 @@ export const routedMessageOf = (
   } catch (error) {
     return new RefusedEvent(`encode failed: ${toText(error)}`, { cause: error });
   }
+};
+
+/** Marks a message of a replay with `force`. */
+export const markAsForced = ({ body, envelope }: RoutedMessage): RoutedMessage => {
+  const headers = { ...envelope.properties.headers, [forcedHeader]: true };
+  return { body, envelope: { ...envelope, properties: { ...envelope.properties, headers } } };
 };

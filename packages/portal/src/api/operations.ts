@@ -217,8 +217,12 @@ const rebuildPath = ({ service, name }: ProjectionResponse): string =>
 export const startRebuild = (projection: ProjectionResponse) => post(rebuildPath(projection));
 export const cancelRebuild = (projection: ProjectionResponse) => remove(rebuildPath(projection));
 
-export const startReplay = (body: { readonly service: string; readonly types?: readonly string[]; readonly subject?: string }) =>
-  post<ReplayResponse>('/api/events/replays', body);
+export const startReplay = (body: {
+  readonly service: string;
+  readonly types?: readonly string[];
+  readonly subject?: string;
+  readonly force?: true;
+}) => post<ReplayResponse>('/api/events/replays', body);
 export const stopReplay = (id: string) => remove<ReplayResponse>(`/api/events/replays/${id}`);
 export const startConsumerReplay = (body: ConsumerReplayBody): Promise<ConsumerReplay> => post('/api/ops/replays', body);
 export const stopConsumerReplay = (id: string): Promise<ConsumerReplay> => remove(`/api/ops/replays/${id}`);

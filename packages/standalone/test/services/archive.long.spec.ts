@@ -215,6 +215,32 @@ describe('The archive', () => {
     await expectDelivered(system, ids);
   });
 
+  it('needs force for an event that the inbox may have forgotten, and then overrides its discard', async () => {
+    const subject = randomUUID();
+    const data = { userId: 'demo', amount: '1.00', currency: 'EUR', discount: '0.00', reason: 'cancelled_by_user' };
+    const event = { specversion: '1.0', id: randomUUID(), source: '/order', type: 'order.cancelled', subject, data };
+    const archive = `insert into archive (id, source, type, subject, time, event)
+                     values ($1, '/order', 'order.cancelled', $2, now() - interval '31 days', $3)`;
+    await withDatabase(system.databaseUrl, 'event-store', (client) => client.query(archive, [event.id, subject, event]));
+    const inVoucher = (text: string) =>
+      withDatabase(
+        system.databaseUrl,
+        'voucher',
+        async (client) => (await client.query<{ tries: number }>(text, [event.id])).rows,
+      );
+    await inVoucher(`insert into eventing.inbox (service, source, id, tries) values ('voucher', '/order', $1, 0)`);
+    const readRecord = () => inVoucher(`select tries from eventing.inbox where service = 'voucher' and id = $1`);
+
+    const refused = await post('/replays', { service: 'voucher', subject });
+    expect([refused.status, faultsOf(refused.body)]).to.deep.equal([400, ['from']]);
+    expect((await post('/replays', { service: 'voucher', subject, force: true })).status).to.equal(202);
+    await until(readRecord, ([record]) => record?.tries === 1);
+    // The next tests replay all events of this type.
+    await withDatabase(system.databaseUrl, 'event-store', (client) =>
+      client.query('delete from archive where subject = $1', [subject]),
+    );
+  });
+
   describe('with a long replay', () => {
     const count = 1_000;
 

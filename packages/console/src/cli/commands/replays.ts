@@ -24,7 +24,7 @@ export const addReplayCommands = (program: Command, connect: () => Session): voi
     .requiredOption('--to <consumer>', 'SERVICE or SERVICE.NAME', code)
     .requiredOption('--type <type>', 'a type, or a pattern such as product.*; can be repeated', append)
     .requiredOption('--since <time>', 'time of the first event, or an age such as 12h or 7d', time)
-    .option('--force', 'replay even if inbox records have expired, so events may take effect twice')
+    .option('--force', 'also replay events that the inbox has forgotten, which may take effect twice, and discarded events')
     .option('--follow', 'show the progress until the replay ends')
     .action((options: RepublishOptions) => republish(connect(), options));
 
@@ -47,12 +47,16 @@ export const addReplayCommands = (program: Command, connect: () => Session): voi
     });
 };
 
+export const forceWarning =
+  'With --force, old events may take effect twice, and events whose dead letters were discarded are handled too.';
+
 const append = (value: string, previous: readonly string[] = []): readonly string[] => [...previous, trimmed(value)];
 
 const sentOf = ({ sent, total }: ConsumerReplay): string => `${numberText(sent)} of ${count(total, 'event')}`;
 
 const republish = async (session: Session, { type: types, follow: isFollowing, ...options }: RepublishOptions): Promise<void> => {
   const { client, interrupted } = session;
+  if (options.force) warn(session, forceWarning);
   const started = await client.call(consumerReplayOperations.startConsumerReplay, consumerReplay, {
     body: { ...options, types },
   });

@@ -374,7 +374,7 @@ export const deadLetterOperations = {
     path: '/api/ops/dead-letters/{id}',
     summary: 'Discard a dead letter',
     params,
-    responses: { 204: { description: 'The dead letter is deleted.' } },
+    responses: { 204: { description: 'The dead letter is deleted, and its event is recorded as handled.' } },
     problems: ['dead_letter_not_found', ...changeProblems],
     examples: { known: { summary: 'One from the list', params: { id: deadLetter }, leadsTo: 204 }, unknown },
   }),

@@ -17,7 +17,10 @@ export const consumerReplayBody = z.strictObject({
   force: z
     .boolean()
     .optional()
-    .meta({ description: 'Allows a `since` from which on retention has deleted inbox records of the consumer.' }),
+    .meta({
+      description:
+        'Allows a `since` from which on retention has deleted inbox records of the consumer. The consumer then also handles events whose dead letters were discarded.',
+    }),
 });
 
 export const consumerReplay = z.object({

@@ -131,6 +131,17 @@ export class PostgresEventArchive implements EventArchive {
     return Number(row?.count);
   }
 
+  async findLastBefore({ types, subject, from, to }: ReplayRange, time: Date): Promise<number | undefined> {
+    const ofAllSubjects = {
+      text: `select max(position + 0)::text as last from archive
+             where position between $1 and $2 and type = any($3) and ${isFromOwner} and time < $4`,
+      values: [from, to, types, time],
+    };
+    const ofOneSubject = { text: `${ofAllSubjects.text} and subject = $5`, values: [...ofAllSubjects.values, subject] };
+    const [row] = await this.unitOfWork.database.query<{ last: string | null }>(subject === null ? ofAllSubjects : ofOneSubject);
+    return row?.last ? Number(row.last) : undefined;
+  }
+
   async next({ types, subject, from, to }: ReplayRange, after: number, limit: number): Promise<readonly ArchivedEvent[]> {
     const begin = Math.max(after, from - 1);
     if (subject !== null) {

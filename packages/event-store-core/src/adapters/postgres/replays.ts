@@ -21,10 +21,10 @@ const pauseAfterError = `interval '1 second'`;
 const isClaimed = `id = $1 and claim = $2 and status = 'running'`;
 
 const insertReplays = (rows: string): string => `
-  insert into replays (id, service, types, subject, from_position, to_position, position, status, total, actor, created_at)
-  select id, service, types, subject, "from", "to", "from" - 1, status, total, actor, "createdAt"
+  insert into replays (id, service, types, subject, from_position, to_position, position, status, total, actor, created_at, is_forced)
+  select id, service, types, subject, "from", "to", "from" - 1, status, total, actor, "createdAt", "isForced"
   from jsonb_to_recordset(${rows}) as row (id uuid, service text, types text[], subject text, "from" bigint, "to" bigint,
-    status text, total bigint, actor text, "createdAt" timestamptz)`;
+    status text, total bigint, actor text, "createdAt" timestamptz, "isForced" boolean)`;
 
 export class PostgresReplays implements Replays {
   private readonly database: Database;
@@ -33,8 +33,8 @@ export class PostgresReplays implements Replays {
     this.database = unitOfWork.database;
   }
 
-  add(replay: Replay): Promise<void> {
-    return this.unitOfWork.run(async (transaction) => transaction.write(insertReplays, [replay]));
+  add(replay: Replay, isForced = false): Promise<void> {
+    return this.unitOfWork.run(async (transaction) => transaction.write(insertReplays, [{ ...replay, isForced }]));
   }
 
   async find(id: string): Promise<Replay | undefined> {
@@ -61,14 +61,14 @@ export class PostgresReplays implements Replays {
   }
 
   async claim(except: readonly string[]): Promise<readonly ClaimedReplay[]> {
-    const rows = await this.database.query<Row & { position: string; claim: string; resumed: boolean }>({
+    const rows = await this.database.query<Row & { position: string; claim: string; resumed: boolean; is_forced: boolean }>({
       name: 'claim-replays',
       text: `with free as (
                select id as free_id, claim is not null as resumed from replays
                where status in ('waiting', 'running') and (claimed_until is null or claimed_until < now()) and id <> all($1)
                for update skip locked)
              update replays set status = 'running', claim = gen_random_uuid(), claimed_until = now() + ${lease}
-             from free where id = free_id returning ${columns}, position, claim, resumed`,
+             from free where id = free_id returning ${columns}, position, claim, resumed, is_forced`,
       values: [except],
     });
     return rows.map((row) => ({
@@ -76,6 +76,7 @@ export class PostgresReplays implements Replays {
       claim: row.claim,
       position: Number(row.position),
       isResumed: row.resumed,
+      isForced: row.is_forced,
     }));
   }
 

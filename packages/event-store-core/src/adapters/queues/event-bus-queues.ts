@@ -29,11 +29,16 @@ export class EventBusQueues implements ServiceQueues {
     return 0;
   }
 
-  async send(service: string, { position: _position, ...event }: ArchivedEvent, mayBeRepeat: boolean): Promise<void> {
+  async send(
+    service: string,
+    { position: _position, ...event }: ArchivedEvent,
+    mayBeRepeat: boolean,
+    isForced = false,
+  ): Promise<void> {
     this.addUnconfirmed(service, 1);
     this.nextAt = Math.max(this.nextAt, performance.now()) + 1_000 / eventsPerSecond;
     try {
-      await this.bus.send(service, event, mayBeRepeat);
+      await this.bus.send(service, event, mayBeRepeat, isForced);
     } finally {
       this.addUnconfirmed(service, -1);
     }

@@ -18,6 +18,8 @@ export abstract class EventArchive {
   /** The newest position; 0 when there is none. */
   abstract head(): Promise<number>;
   abstract count(range: ReplayRange): Promise<number>;
+  /** The position of the last event in the range whose time is before `time`. */
+  abstract findLastBefore(range: ReplayRange, time: Date): Promise<number | undefined>;
   /** The events of a replay that follow the position `after`. Large events make a page shorter than `limit`. */
   abstract next(range: ReplayRange, after: number, limit: number): Promise<readonly ArchivedEvent[]>;
 }

@@ -9,10 +9,12 @@ export interface ClaimedReplay {
   readonly position: number;
   /** Whether it was claimed before, by any process. That run may have sent events after `position` too. */
   readonly isResumed: boolean;
+  /** Whether the service also handles events whose dead letters were discarded. */
+  readonly isForced: boolean;
 }
 
 export abstract class Replays {
-  abstract add(replay: Replay): Promise<void>;
+  abstract add(replay: Replay, isForced: boolean): Promise<void>;
   abstract find(id: string): Promise<Replay | undefined>;
   /** Newest first. */
   abstract list(query: ReplayListQuery): Promise<Page<Replay>>;
@@ -32,5 +34,5 @@ export abstract class ServiceQueues {
   /** The number of events that can be sent now without delaying new events; 0 after a timeout or an abort. */
   abstract capacity(service: string, signal: AbortSignal): Promise<number>;
   /** Resolves when the queue has stored the event. Events of one subject arrive in order. */
-  abstract send(service: string, event: ArchivedEvent, mayBeRepeat: boolean): Promise<void>;
+  abstract send(service: string, event: ArchivedEvent, mayBeRepeat: boolean, isForced: boolean): Promise<void>;
 }

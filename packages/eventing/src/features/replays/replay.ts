@@ -25,7 +25,10 @@ export interface ReplayOptions {
   readonly since: Date;
   /** The event types to replay, or patterns such as `product.*`: 1 to 100 of them. The consumer must have handlers for them. */
   readonly types: readonly string[];
-  /** Replays even events whose inbox records have expired. Those events then take effect a second time. */
+  /**
+   * Replays even events whose inbox records have expired, which then take effect a second time. The consumer also handles events
+   * whose dead letters an operator has discarded.
+   */
   readonly force?: boolean | undefined;
 }
 

@@ -9,7 +9,7 @@ import { readStoredRelay } from '../../outbox/relay-checkpoint.js';
 import type { Parameter } from '../../postgres/sql.js';
 import type { ClaimLoop, Source } from '../../queue/claim-loop.js';
 import { withoutData } from '../../transports/rabbitmq/encode.js';
-import { routedMessageOf } from '../../transports/routed-message.js';
+import { markAsForced, routedMessageOf } from '../../transports/routed-message.js';
 import { BacklogShare } from './backlog-share.js';
 import {
   type Addressed,
@@ -219,7 +219,8 @@ class RunningReplay {
     const message = routedMessageOf(event, `${namespace}.events`, encode);
     if (message instanceof RefusedEvent) throw new InvalidValue(`${event.type} ${event.id}: ${message.message}`);
     if (patterns) checkHandlers(this.replay.to, patterns, event.type, message.envelope.routingKey);
-    return { event: withoutData(event), message };
+    const isForced = this.replay.inboxMs === null;
+    return { event: withoutData(event), message: isForced ? markAsForced(message) : message };
   }
 
   private async findRoute(): Promise<Route> {

@@ -15,6 +15,7 @@ import {
   type Receiver,
   type Retry,
   type Subscription,
+  forcedHeader,
 } from '../../core/ports.js';
 import { attemptsAfter } from '../../engine/attempt-counts.js';
 import { RefusedCopies } from '../../engine/refused-copies.js';
@@ -50,8 +51,9 @@ export class InProcessEventBus extends EventBus {
     await Promise.all(matching.map((queue) => queue.put(body, again)));
   }
 
-  override async send(service: string, event: CloudEvent, again = false): Promise<void> {
-    await this.queueOf(service).put(encodeEvent(event), again);
+  override async send(service: string, event: CloudEvent, again = false, isForced = false): Promise<void> {
+    const forced = { exchange: '', routingKey: event.type, properties: { headers: { [forcedHeader]: true } } };
+    await this.queueOf(service).put(encodeEvent(event), again, undefined, isForced ? forced : undefined);
   }
 
   override async waiting(service: string): Promise<number> {

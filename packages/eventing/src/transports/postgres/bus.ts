@@ -10,7 +10,7 @@ import { countWaiting } from '../../queue/counts.js';
 import { eventsTable } from '../../queue/events.js';
 import { QueueReader } from '../../queue/reader.js';
 import type { RabbitMqOptions } from '../rabbitmq/bus.js';
-import { type RoutedMessage, routedMessageOf } from '../routed-message.js';
+import { type RoutedMessage, routedMessageOf, markAsForced } from '../routed-message.js';
 import { type Copy, storeCopies, type WakeOthers } from './copies.js';
 import { bindQueues, type Queue, readQueues, revisionOfQueues } from './queues.js';
 
@@ -88,9 +88,10 @@ export class PostgresBus extends EventBus implements TableBus {
     if (copied instanceof RefusedEvent) throw copied;
   }
 
-  override async send(service: string, event: CloudEvent): Promise<void> {
+  override async send(service: string, event: CloudEvent, _again?: boolean, isForced = false): Promise<void> {
     this.checkOpen();
-    if (!(await this.sendOne({ service, event }))) throw noQueue(service);
+    const message = routedMessageOf(event, this.exchange) as RoutedMessage;
+    if (!(await this.sendOne({ service, event, message: isForced ? markAsForced(message) : message }))) throw noQueue(service);
   }
 
   /** Adds messages to the queues that the caller has chosen. */
@@ -130,11 +131,10 @@ export class PostgresBus extends EventBus implements TableBus {
 
   private readonly copyOne = batched(async (events: readonly CloudEvent[]) => (await this.copy(events)) ?? []);
 
-  private readonly sendOne = batched(async (sent: readonly { readonly service: string; readonly event: CloudEvent }[]) => {
+  private readonly sendOne = batched(async (sent: readonly (Omit<Copy, 'queues'> & { readonly service: string })[]) => {
     const queues = await this.queuesAt();
-    const copies = sent.map(({ service, event }) => ({
-      event,
-      message: routedMessageOf(event, this.exchange) as RoutedMessage,
+    const copies = sent.map(({ service, ...copy }) => ({
+      ...copy,
       queues: queues.filter(({ consumer }) => consumer === service),
     }));
     await this.store(copies);

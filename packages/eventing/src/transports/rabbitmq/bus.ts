@@ -5,7 +5,15 @@ import type { ChannelModel } from 'amqplib';
 import { pausedFor } from '../../core/background.js';
 import { encodeEvent } from '../../core/codec.js';
 import type { CloudEvent } from '../../core/event.js';
-import { type ConsumerQueue, EventBus, type Problem, RefusedEvent, type Receiver, type Subscription } from '../../core/ports.js';
+import {
+  type ConsumerQueue,
+  EventBus,
+  type Problem,
+  RefusedEvent,
+  type Receiver,
+  type Subscription,
+  forcedHeader,
+} from '../../core/ports.js';
 import { toText } from '../../core/thrown.js';
 import { inPublishSpan } from '../../core/tracing.js';
 import { messageOf } from './connect.js';
@@ -112,9 +120,9 @@ export class RabbitMqEventBus extends EventBus {
     return inPublishSpan(attributes, publication, () => this.publisher.publish(publication));
   }
 
-  override async send(service: string, event: CloudEvent): Promise<void> {
+  override async send(service: string, event: CloudEvent, _again?: boolean, isForced = false): Promise<void> {
     const { queue } = this.declaration.namesOf(service);
-    const options = { ...propertiesOf(event), mandatory: true };
+    const options = { ...propertiesOf(event), mandatory: true, ...(isForced && { headers: { [forcedHeader]: true } }) };
     await this.publisher.publish({ exchange: '', routingKey: queue, body: encodeEvent(event), options, subject: event.subject });
   }
 

@@ -1,6 +1,14 @@
 import type { ConsumeMessage, Options } from 'amqplib';
 import { type CloudEvent, newId } from '../../core/event.js';
-import type { EarlierFailures, Envelope, Failed, Failure, Message, MessageProperties } from '../../core/ports.js';
+import {
+  type EarlierFailures,
+  type Envelope,
+  type Failed,
+  type Failure,
+  forcedHeader,
+  type Message,
+  type MessageProperties,
+} from '../../core/ports.js';
 import { shortenStack, shortenToBytes, truncate } from '../../core/shorten.js';
 import { attemptsAfter } from '../../engine/attempt-counts.js';
 import { isSeconds, isShortText, shortString, sizeOfHeader, textProperties } from './fields.js';
@@ -49,12 +57,12 @@ export const propertiesOfCopy = (original: Copied): Options.Publish => {
 // CC and BCC would send a copy to more queues. With `x-death`, RabbitMQ would take a retry for a cycle and drop it.
 const ownHeaders = /^(B?CC$|x-ordermill-|x-(first-|last-)?death|x-(delivery|acquired)-count$)/;
 
-/** The headers that the sender has set, up to 32 KiB. Leaves out those that amqplib can read, but not write. */
+/** The headers that the sender or a replay has set, up to 32 KiB. Leaves out those that amqplib can read, but not write. */
 export const senderHeaders = ({ headers = {} }: MessageProperties): Headers => {
   let room = maxBytes.sender;
   return Object.fromEntries(
     Object.entries(headers).filter(([name, value]) => {
-      const size = ownHeaders.test(name) ? Infinity : sizeOfHeader(name, value, room);
+      const size = ownHeaders.test(name) && name !== forcedHeader ? Infinity : sizeOfHeader(name, value, room);
       if (size > room) return false;
       room -= size;
       return true;
@@ -219,6 +227,7 @@ export const deadLetterHeaders = (history: History, failure: Failure, origin: st
     'x-ordermill-event-type': truncate(failure.event.type, maxBytes.name),
     'x-ordermill-subject': truncate(failure.event.subject, maxBytes.error),
   }),
+  ...(failure.event?.source && { 'x-ordermill-event-source': truncate(failure.event.source, maxBytes.error) }),
   'x-ordermill-reason': failure.reason,
   'x-ordermill-stack': shortenStack(failure.stack, failure.error, maxBytes.stack),
   'x-ordermill-tries': history.earlierAttempts + failure.tries,

@@ -1,4 +1,4 @@
-import { Accordion, Button, Group, NativeSelect, Stack, Text } from '@mantine/core';
+import { Accordion, Button, Checkbox, Group, NativeSelect, Stack, Text } from '@mantine/core';
 import type { ArchivedEvent } from '@ordermill/contracts';
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
@@ -136,6 +136,7 @@ interface ReplayDialogProps {
 const ReplayDialog = ({ subject, type, onClose }: ReplayDialogProps) => {
   const services = useQuery(consoleQuery).data?.services.filter((name) => name !== 'webhook') ?? [];
   const [service = services[0] ?? '', setService] = useState<string>();
+  const [force, setForce] = useState(false);
   const start = useOpsAction(startReplay);
   const events = type === undefined ? 'all events that it handles' : `all events ${type}`;
   return (
@@ -144,7 +145,12 @@ const ReplayDialog = ({ subject, type, onClose }: ReplayDialogProps) => {
       act="Replay"
       failed="The replay did not start"
       action={start}
-      onAct={() => start.mutate({ service, ...(type && { types: [type] }), ...(subject && { subject }) }, { onSuccess: onClose })}
+      onAct={() =>
+        start.mutate(
+          { service, ...(type && { types: [type] }), ...(subject && { subject }), ...(force && { force }) },
+          { onSuccess: onClose },
+        )
+      }
       onClose={onClose}
     >
       <Stack>
@@ -155,8 +161,14 @@ const ReplayDialog = ({ subject, type, onClose }: ReplayDialogProps) => {
           onChange={({ currentTarget }) => setService(currentTarget.value)}
         />
         <Text size="sm">
-          {`Sends ${events}${subject === undefined ? '' : ` of ${subjectName(subject)}`} to the service again, from the beginning of the archive. It ignores events that it has handled in the last 30 days. To send fewer events, filter the archive by type or subject first.`}
+          {`Sends ${events}${subject === undefined ? '' : ` of ${subjectName(subject)}`} to the service again, from the beginning of the archive. It ignores events that it remembers as handled. To send fewer events, filter the archive by type or subject first.`}
         </Text>
+        <Checkbox
+          label="Also events that its inbox has forgotten (force). They can take effect twice."
+          description="Events whose dead letters were discarded are then handled too."
+          checked={force}
+          onChange={({ currentTarget }) => setForce(currentTarget.checked)}
+        />
       </Stack>
     </ConfirmDialog>
   );

@@ -92,7 +92,7 @@ export const LetterActionDialog = ({ asked: { action, letters }, onClose }: Lett
             >
               {isRedrive
                 ? 'Their services handle them again. Messages that were handled before are ignored.'
-                : 'The messages are deleted and will never be handled. This cannot be undone.'}
+                : 'The messages are deleted and will never be handled, even in a replay, unless that replay is forced.'}
               {isRedrive && (tooOld > 0 || isTooOld) && (
                 <Checkbox
                   mt="md"

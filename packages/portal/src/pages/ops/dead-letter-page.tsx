@@ -178,7 +178,7 @@ const LetterActions = ({ letter, onDone }: LetterActionsProps) => {
           onAct={() => discard.mutate(undefined, { onSuccess: () => onDone('The dead letter was discarded.') })}
           onClose={close}
         >
-          The {namedServices(service)} will never handle this message. This cannot be undone.
+          The {namedServices(service)} will never handle this message, even in a replay, unless that replay is forced.
         </ConfirmDialog>
       )}
     </Actions>

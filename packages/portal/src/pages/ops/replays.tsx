@@ -156,6 +156,7 @@ const ReplayDialog = ({ consumer: to, patterns, onClose }: ConsumerProps & { rea
         />
         <Checkbox
           label="Also events that its inbox has forgotten (force). They can take effect twice."
+          description="Events whose dead letters were discarded are then handled too."
           checked={force}
           onChange={({ currentTarget }) => setForce(currentTarget.checked)}
         />
