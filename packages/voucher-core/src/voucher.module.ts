@@ -88,8 +88,6 @@ export const voucherModule = defineService({
       router: voucherRoutes(get),
       handlers: voucherSubscriptions(get),
       timers: voucherTimers(get),
-      // While a team's policy fails for every sent order, new orders still need their voucher codes judged.
-      slowsDownAfterFailures: get(VoucherPolicy).ruleForEveryOrder !== undefined,
       // An order with a voucher code waits for this service, so the pause is short.
       pauseWhenBusyMs: 100,
     };

@@ -1,8 +1,9 @@
 import type { Problem, Processor } from '../core/ports.js';
 import { Prefetch } from '../engine/prefetch.js';
-import { batchesThrottleAfter, processorOfBatches } from '../engine/processor.js';
+import { processorOfBatches } from '../engine/processor.js';
 import { Scheduler } from '../engine/scheduler.js';
 import { Slots } from '../engine/slots.js';
+import { Slowdown } from '../engine/slowdown.js';
 import type { Work } from '../engine/tasks.js';
 import { TimerPriority } from '../engine/timer-priority.js';
 import { Watchdog } from '../engine/watchdog.js';
@@ -16,7 +17,12 @@ interface Dependencies extends Pick<BackpressureOptions, 'database' | 'loop' | '
   /** Whether messages of the bus wait to be stored for an ordered consumer. */
   readonly isReceiving: () => boolean;
   readonly counts: ConsumerCounts;
+  /** How far tests have moved the time. */
+  readonly offsetMs: () => number;
 }
+
+/** The default of `throttleAfter`, which the shop's event-sourced services use. */
+const defaultThrottleAfter = 10;
 
 /** The parts of a consumer that run its handlers and limit how much work it takes, wherever that work comes from. */
 export class ConsumerEngine {
@@ -30,6 +36,7 @@ export class ConsumerEngine {
   readonly slots: Slots | undefined;
   private readonly concurrency: number;
   private readonly timerPriority: TimerPriority;
+  private readonly slowdown: Slowdown | undefined;
 
   constructor(
     private readonly definition: ConsumerDefinition,
@@ -41,6 +48,7 @@ export class ConsumerEngine {
     this.watchdog = this.createWatchdog();
     this.backpressure = this.createBackpressure();
     this.budget = this.createBudget();
+    this.slowdown = this.createSlowdown();
     this.scheduler = this.createScheduler();
     this.prefetch = slotOptions && new Prefetch(slotOptions, options.onChange);
     this.slots = this.createSlots();
@@ -65,6 +73,7 @@ export class ConsumerEngine {
     this.watchdog.check();
     this.backpressure.check();
     this.budget?.check();
+    this.slowdown?.forgetQuietTypes();
     if (this.slots) this.prefetch?.review(this.slots);
   }
 
@@ -77,7 +86,7 @@ export class ConsumerEngine {
   /** While a handler runs, work that waits for it is not stalled. */
   problems(): readonly Problem[] {
     const stalls = this.scheduler.runner.hasRunningHandler ? [] : this.watchdog.problems();
-    return [...stalls, ...this.scheduler.runner.problems()];
+    return [...stalls, ...this.scheduler.runner.problems(), ...(this.slowdown?.problems() ?? [])];
   }
 
   private createWatchdog(): Watchdog {
@@ -117,16 +126,22 @@ export class ConsumerEngine {
     });
   }
 
+  private createSlowdown(): Slowdown | undefined {
+    const { name, throttleAfter: afterFailures = defaultThrottleAfter } = this.definition;
+    if (afterFailures === Infinity) return undefined;
+    const now = (): number => performance.now() + this.options.offsetMs();
+    return new Slowdown({ name, afterFailures, concurrency: this.concurrency, now });
+  }
+
   private createScheduler(): Scheduler {
-    const { name, policy, inbox, timeoutMs, defersTimeouts, throttleAfter = batchesThrottleAfter } = this.definition;
+    const { name, policy, inbox, timeoutMs, defersTimeouts } = this.definition;
     return new Scheduler({
       name,
       policy,
       inbox,
       timeoutMs,
       defersTimeouts,
-      throttleAfter,
-      concurrency: this.concurrency,
+      slowdown: this.slowdown,
       watchdog: this.watchdog,
       pause: this.backpressure.pause,
       limiter: this.backpressure.limiter,
@@ -137,11 +152,11 @@ export class ConsumerEngine {
   }
 
   private createSlots(): Slots | undefined {
-    const { places: slotOptions, batchBy } = this.definition;
+    const { places: slotOptions, batchKeyOf } = this.definition;
     if (!slotOptions || !this.prefetch) return undefined;
     return new Slots({
       ...slotOptions,
-      batchBy,
+      batchKeyOf,
       scheduler: this.scheduler,
       prefetch: this.prefetch,
       timerPriority: this.timerPriority,

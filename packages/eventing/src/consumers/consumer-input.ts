@@ -8,7 +8,7 @@ type Queue = Pick<ConsumerDefinition, 'name' | 'patterns' | 'policy' | 'ordered'
 interface WithCatalog
   extends
     Queue,
-    Pick<ConsumerDefinition, 'defersTimeouts' | 'throttleAfter' | 'pauseWhenBusyMs'>,
+    Pick<ConsumerDefinition, 'defersTimeouts' | 'pauseWhenBusyMs'>,
     Pick<ProcessorOptions, 'catalog' | 'handle' | 'decode' | 'inbox'> {}
 
 /**

@@ -1,3 +1,4 @@
+import type { CloudEvent } from '../core/event.js';
 import type { Inbox, Message, Processor, RetryPolicy } from '../core/ports.js';
 import type { ConsumerOptions, RateLimit } from '../engine/consumer-types.js';
 import { isFailed } from '../engine/failures.js';
@@ -35,8 +36,8 @@ export interface ConsumerDefinition {
   readonly namedTimers?: Work | undefined;
   /** The types of the named timers that are deadlines for events. See `CatchUp`. */
   readonly deadlineTypes?: readonly string[];
-  /** Needs slots (`places`). */
-  readonly batchBy?: readonly string[] | undefined;
+  /** The events of a batch have equal keys. Needs slots (`places`). */
+  readonly batchKeyOf?: ((event: CloudEvent) => string) | undefined;
   readonly ordered?: boolean;
   readonly exchange?: string | undefined;
   /** Whether the user decodes its messages. */
@@ -46,6 +47,7 @@ export interface ConsumerDefinition {
   readonly pauseWhenBusyMs?: number | undefined;
   /** See `SchedulerOptions`. */
   readonly defersTimeouts?: boolean;
+  /** How many deliveries of one event type must fail in a row before that type is slowed down. Default 10. */
   readonly throttleAfter?: number;
   /** Needs slots (`places`). */
   readonly rateLimit?: RateLimit | undefined;

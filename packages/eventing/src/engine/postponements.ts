@@ -19,6 +19,12 @@ export const requeuedForSmallerBatch = ({ postponed }: Message, maxBatchSize: nu
   postponement: { ms: 0, postponed: { tries: 0, times: 0, ...postponed, maxBatchSize } },
 });
 
+/** Postpones a message without an attempt, because its type is slowed down. It keeps its counts. */
+export const postponedBySlowdown = ({ postponed }: Message, ms: number): Outcome => ({
+  type: 'release',
+  postponement: { ms, postponed: { tries: 0, times: 0, ...postponed, isSlowedDown: true } },
+});
+
 /**
  * What happens to a message whose handler has thrown RetryAfter. `failedAttempts` have failed before in this delivery, and any
  * such failure starts the count of postponements again.
@@ -31,6 +37,6 @@ export const afterRetryAfter = (policy: RetryPolicy, error: RetryAfter, failedAt
     const cause = new Error(`the handler threw RetryAfter ${maxPostponements} times in a row`, { cause: error });
     return afterError(policy, cause, attempts, message);
   }
-  const postponed = { ...message.postponed, tries: attempts, times: countsAsFailure ? 0 : times };
+  const postponed = { ...message.postponed, tries: attempts, times: countsAsFailure ? 0 : times, isSlowedDown: undefined };
   return { type: 'release', postponement: { ms: Math.max(1, Math.ceil(error.ms)), postponed } };
 };

@@ -33,8 +33,6 @@ export interface ProcessorOptions {
    * and RabbitMQ requeues messages that are not acknowledged within 30 minutes.
    */
   readonly longestDeliveryMs?: number;
-  /** Unexpected failures in a row after which messages are handled one by one, with a growing pause between them. Default 10. */
-  readonly throttleAfter?: number;
 }
 
 /**
@@ -43,16 +41,13 @@ export interface ProcessorOptions {
  * also identified and dead-lettered.
  */
 export const createProcessor = (options: ProcessorOptions): Processor => {
-  const { inbox, policy, onFailure, throttleAfter = batchesThrottleAfter, longestDeliveryMs } = options;
-  const scheduler = new Scheduler({ name: inbox.service, inbox, policy, throttleAfter });
+  const { inbox, policy, onFailure, longestDeliveryMs } = options;
+  const scheduler = new Scheduler({ name: inbox.service, inbox, policy });
   const onOutcome: Work['onOutcome'] = (outcome, event) => {
     if (isFailed(outcome)) onFailure?.(outcome, event);
   };
   return processorOfBatches(scheduler, { ...workOf(options), onOutcome }, longestDeliveryMs);
 };
-
-/** The default of `throttleAfter`. */
-export const batchesThrottleAfter = 10;
 
 /** Handlers that run inside an `Inbox`. They are fast, and one statement writes a whole batch. */
 export const workOf = ({

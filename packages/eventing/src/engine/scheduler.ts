@@ -1,4 +1,3 @@
-import { pauseBefore, pausedFor } from '../core/background.js';
 import { type CloudEvent, timerSource } from '../core/event.js';
 import { done, type Inbox, type Outcome } from '../core/ports.js';
 import { carriedAttempts, withFailedAttempts } from './attempt-counts.js';
@@ -6,30 +5,27 @@ import { AttemptRunner, type AttemptRunnerOptions, type Delivery } from './attem
 import { Crashes } from './crashes.js';
 import { isLate } from './deadline.js';
 import { chooseNextStep, type Situation } from './next-step.js';
-import { afterRetryAfter, requeuedForSmallerBatch } from './postponements.js';
+import { afterRetryAfter, postponedBySlowdown, requeuedForSmallerBatch } from './postponements.js';
 import type { Permit } from './rate-limiter.js';
 import { Redeliveries } from './redeliveries.js';
 import type { RetryAfter } from './retry-after.js';
 import { afterError } from './retry-policy.js';
 import { SlowHandlers } from './slow-handlers.js';
+import type { Slowdown } from './slowdown.js';
 import { TasksInFlight } from './tasks-in-flight.js';
-import type { DecodedTask } from './tasks.js';
+import { type DecodedTask, hasExpiredClaim } from './tasks.js';
 import { afterBookkeepingFailure, afterLock, afterOutage, failuresOf } from './uncounted-retries.js';
 
 export interface SchedulerOptions extends AttemptRunnerOptions {
   readonly inbox: Pick<Inbox, 'countTry' | 'forgetTries'>;
-  /** Failed events in a row after which events are handled one by one, with a growing pause before each. */
-  readonly throttleAfter: number;
+  /** Without it, failures slow nothing down. It needs a source of messages that can postpone them. */
+  readonly slowdown?: Slowdown | undefined;
   /**
    * If true, a message whose handler timed out skips its immediate retries, because each would hold up other work for as long
    * again. `status()` reports the timeout until the message is handled or dead-lettered.
    */
   readonly defersTimeouts?: boolean | undefined;
-  /** How many calls of `run` overlap. Default 1. */
-  readonly concurrency?: number;
 }
-
-const throttlePauses = { first: 100, longest: 10_000 };
 
 /**
  * Takes messages through their attempts, for the shop and for `createEventing`. Start reading at `handle`. A delivery is one arrival of a message
@@ -41,14 +37,14 @@ const throttlePauses = { first: 100, longest: 10_000 };
  * - A failed event is retried at once, then after each delay. Then it becomes a dead letter.
  * - Only a handler's own failure counts. Attempts during a database outage do not. If the handler succeeds but the library cannot record that,
  *   attempts do not count for the first 10 minutes.
- * - A message is postponed after RetryAfter, during a pause, and when it has waited for too long. A batch is postponed as a whole.
+ * - A message is postponed after RetryAfter, during a pause, while its type is slowed down, and when it has waited for too long.
+ *   After RetryAfter, a batch is postponed as a whole.
  */
 export class Scheduler {
   readonly inFlight: TasksInFlight;
   readonly runner: AttemptRunner;
   private readonly redeliveries: Redeliveries;
   private readonly slowHandlers: SlowHandlers;
-  private failuresInARow = 0;
 
   constructor(private readonly options: SchedulerOptions) {
     const crashes = new Crashes(options.inbox);
@@ -73,10 +69,9 @@ export class Scheduler {
     const [first] = tasks;
     if (!first) return;
     if (hasUsedTurn(tasks)) return this.inFlight.finishEach(tasks, (task) => this.inFlight.returned(task));
-    const { policy } = this.options;
-    const { throttleMs } = this;
-    if (throttleMs !== undefined && tasks.length > 1) return this.split(tasks, 1);
-    if (throttleMs !== undefined) await pausedFor(throttleMs, first.task.deadline.signal);
+    const { policy, slowdown } = this.options;
+    const delays = slowdown?.hasFailures ? tasks.map((one) => slowdown.takeTurn(one)) : undefined;
+    if (delays?.some((ms) => ms > 0)) return this.postponeSlowedDown(tasks, delays, permit);
 
     const delivery: Delivery = { tasks, first, isAmongSuccesses, failedAttempts: 0, handlerCalls: 1, permit, outage: undefined };
     for (;;) {
@@ -121,19 +116,18 @@ export class Scheduler {
    * transports/rabbitmq/retry-publisher.ts or queue/reader.ts carries it out.
    */
   private async failDelivery({ first, failedAttempts, isAmongSuccesses }: Delivery, error: unknown): Promise<void> {
-    const { policy, watchdog } = this.options;
-    const { message, work } = first.task;
+    const { policy, watchdog, slowdown } = this.options;
+    const { message } = first.task;
     const isTimer = first.event.source === timerSource && !message.envelope;
     const failed = afterError(policy, error, carriedAttempts(message) + failedAttempts + 1, message, isTimer);
-    // Permanent errors, timers, and failures in a batch that partly succeeded do not suggest that all events will fail.
-    const countsTowardsThrottle = failed.failure.reason === 'exhausted' && !work.isUrgent && !isAmongSuccesses;
-    if (countsTowardsThrottle) this.failuresInARow += 1;
+    // Permanent errors, and failures in a batch in which the same type also succeeded, do not suggest that all events of the type will fail.
+    if (failed.failure.reason === 'exhausted' && !isAmongSuccesses) slowdown?.noteFailure(first, failed.failure.error);
     watchdog?.progress();
     await this.inFlight.finish([first], withFailedAttempts(policy, failed, message, failedAttempts));
   }
 
   private succeed(tasks: readonly DecodedTask[]): Promise<void> | undefined {
-    this.failuresInARow = 0;
+    this.options.slowdown?.noteSuccess(tasks);
     this.options.watchdog?.progress();
     return this.inFlight.finish(tasks, done);
   }
@@ -145,7 +139,20 @@ export class Scheduler {
   private async handleRemaining(tasks: readonly DecodedTask[], remaining: ReadonlySet<CloudEvent>): Promise<void> {
     const handled = tasks.filter(({ event }) => !remaining.has(event));
     if (handled.length > 0) await this.succeed(handled);
-    for (const one of tasks) if (remaining.has(one.event)) await this.handle([one], handled.length > 0);
+    const handledTypes = new Set(handled.map(({ event }) => event.type));
+    for (const one of tasks) if (remaining.has(one.event)) await this.handle([one], handledTypes.has(one.event.type));
+  }
+
+  /** Postpones each event that has a delay, and handles the others. */
+  private async postponeSlowedDown(tasks: readonly DecodedTask[], delays: readonly number[], permit?: Permit): Promise<void> {
+    this.options.watchdog?.excuse();
+    const others: DecodedTask[] = [];
+    for (const [index, one] of tasks.entries()) {
+      const ms = delays[index] ?? 0;
+      if (ms > 0) await this.inFlight.finish([one], postponedBySlowdown(one.task.message, ms));
+      else others.push(one);
+    }
+    await this.handle(others, false, permit);
   }
 
   private async postpone({ tasks, failedAttempts }: Delivery, retryAfter: RetryAfter): Promise<void> {
@@ -169,14 +176,6 @@ export class Scheduler {
     await this.inFlight.finish([first], withFailedAttempts(policy, retry, first.task.message, failedAttempts));
   }
 
-  /** After many failed events in a row, events are handled one by one, with this pause before each. Undefined while there is no throttling. */
-  private get throttleMs(): number | undefined {
-    const { throttleAfter, concurrency = 1 } = this.options;
-    // The pause doubles once per `concurrency` failures, because that many events can fail at the same time.
-    const excess = Math.floor((this.failuresInARow - throttleAfter) / concurrency);
-    return excess >= 0 ? pauseBefore(excess, 1, throttlePauses) : undefined;
-  }
-
   private situationOf({ tasks, first, failedAttempts }: Delivery): Situation {
     const { policy, defersTimeouts = false } = this.options;
     const { message, deadline } = first.task;
@@ -186,7 +185,7 @@ export class Scheduler {
       batchSize: tasks.length,
       failedAttempts,
       carriedAttempts: carriedAttempts(message),
-      isLate: isLate(deadline),
+      isLate: isLate(deadline) || hasExpiredClaim(tasks),
       isTurnUsed: hasUsedTurn(tasks),
     };
   }

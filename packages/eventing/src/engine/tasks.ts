@@ -43,6 +43,12 @@ export interface DecodedTask {
   /** Set when the message was running during a crash, and now runs in isolation. */
   isSuspect?: true;
   wasAttempted?: true;
+  /** Set when the event may be attempted although its type is slowed down. */
+  hasTurn?: true;
   /** Present if the event has a slot to itself. */
   reserveNext?: ReserveNext;
 }
+
+/** Whether another instance could have claimed one of these messages by now. */
+export const hasExpiredClaim = (tasks: readonly DecodedTask[]): boolean =>
+  tasks.some(({ task: { message } }) => message.claim !== undefined && message.claim.expiresAt <= performance.now());

@@ -1,4 +1,5 @@
 import type { Queryable } from '../core/database-client.js';
+import { maxSlowedDownMs } from '../engine/slowdown.js';
 import { isPaused } from '../postgres/pauses.js';
 import { millisecondsUntil, type Parameter, statementOf } from '../postgres/sql.js';
 import { eventsTable } from './events.js';
@@ -9,7 +10,7 @@ import { defaultTimersTable, namedTimersTable } from './timers.js';
 /** The jobs of a consumer in the tables. Counted up to 100,000 jobs and 5,000 subjects. */
 export interface QueueCounts {
   readonly consumer: string;
-  /** Due, and waiting for a slot. */
+  /** Due and waiting for a slot, or held back because their type is slowed down. */
   readonly waiting: number;
   /** Waiting for a retry. Those of an ordered consumer count as held instead. */
   readonly retrying: number;
@@ -47,13 +48,27 @@ const readForEach = async <Value>(database: Queryable, consumers: readonly strin
 const maxJobs = 100_000;
 const maxSubjects = 5_000;
 
-/** SQL: the events and named timers of the consumer `wanted` that are due, and the events behind a running event of an ordered subject. */
+/** SQL: whether a job that is due later waits only because its type is slowed down. See engine/slowdown.ts. */
+const isSlowedDown = `error is null and postponed like '%"isSlowedDown":true%'`;
+
+/** SQL: the number of such events of the consumer `wanted`. No event is postponed for longer than this interval. */
+const selectSlowedDown = (limit: number): string => `
+  select count(*) filter (where ${isSlowedDown}) from (
+    select error, postponed from eventing.jobs
+    where consumer = wanted and key is null and due > now() and due <= now() + interval '${maxSlowedDownMs} milliseconds'
+    order by due limit (select ${limit})) later_events`;
+
+/**
+ * SQL: the events and named timers of the consumer `wanted` that are due, the events that are slowed down, and the events behind a running event
+ * of an ordered subject.
+ */
 const selectWaiting = (jobLimit: number, subjectLimit: number): string => `
   select
     (select count(*) from (
        select from eventing.jobs
        where consumer = wanted and key is null and due <= now() and (claimed_until is null or claimed_until < now())
        order by due limit (select ${jobLimit})) due_events)
+    + (${selectSlowedDown(jobLimit)})
     + (select count(*) from (
        select from eventing.jobs
        where consumer = wanted and key is not null and due <= now() and (claimed_until is null or claimed_until < now())
@@ -89,7 +104,7 @@ const selectCounts = `
     'retrying', retrying, 'postponed', postponed, 'heldSubjects', subjects, 'heldEvents', events)
   from
     (select count(*) filter (where is_retrying) as retrying,
-       coalesce(sum(size) filter (where postponed is not null and error is null and claim is null), 0) as postponed
+       coalesce(sum(size) filter (where postponed is not null and error is null and claim is null and not (${isSlowedDown})), 0) as postponed
      from later) later_counts,
     (select count(*) as subjects, coalesce(sum(tail - head + 1), 0) as events from held) held_counts`;
 
@@ -133,8 +148,8 @@ export const hasEventsFrom = async (database: Queryable, consumer: string, agoMs
 };
 
 /**
- * Whether one of the consumers has a job that is running, is due, or will be retried without an operator. Paused and postponed jobs do not count.
- * `delays` is the number of delays in the retry policy of the service.
+ * Whether one of the consumers has a job that is running, is due, is slowed down, or will be retried without an operator. Paused jobs and those
+ * postponed by RetryAfter do not count. `delays` is the number of delays in the retry policy of the service.
  */
 export const hasOpenJobs = async (
   database: Queryable,
@@ -146,7 +161,8 @@ export const hasOpenJobs = async (
     (table) =>
       `eventing.has_open_${table.functions}(${ownerIn(table)}, ${isPaused('wanted')}, ${table.maxFailedDeliveries?.(delays) ?? 'null'})`,
   );
-  return (await readForEach<boolean>(database, consumers, found.join(' or '))).includes(true);
+  const hasSlowedDown = `(not ${isPaused('wanted')} and (${selectSlowedDown(maxJobs)}) > 0)`;
+  return (await readForEach<boolean>(database, consumers, [...found, hasSlowedDown].join(' or '))).includes(true);
 };
 
 /**

@@ -32,7 +32,7 @@ describe('A suspect of a crash', () => {
 
   /** Each message goes to a consumer of its own. Its handler runs until `end`. */
   const deliver = (id: string, crashes = 0): void => {
-    const scheduler = new Scheduler({ name: id, policy: defaultRetryPolicy, inbox, throttleAfter: Infinity });
+    const scheduler = new Scheduler({ name: id, policy: defaultRetryPolicy, inbox });
     const run = async () => {
       const { open, opened } = gate();
       running.set(id, open);

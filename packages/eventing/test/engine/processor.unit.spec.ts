@@ -198,42 +198,6 @@ describe('createProcessor', () => {
     });
   });
 
-  it('handles one message at a time after many failures, and batches again after a success', async () => {
-    let broken = true;
-    const { process, inbox } = build({ throttleAfter: 2, policy: { ...policy, immediateTries: 1 } }, () => {
-      if (broken) throw new Error('broken');
-    });
-    const messages = batchOf(3);
-    await process(messages.slice(0, 2), never);
-    const began = performance.now();
-    await process(messages.slice(2), never);
-    expect(performance.now() - began).to.be.at.least(99);
-    broken = false;
-    inbox.calls.splice(0);
-    await process(messages, never);
-    expect(inbox.calls).to.deep.equal([1, 1, 1]);
-    await process(batchOf(3), never);
-    expect(inbox.calls).to.deep.equal([1, 1, 1, 3]);
-  });
-
-  it('does not slow down after permanent errors', async () => {
-    const { process, inbox } = build({ throttleAfter: 1 }, ({ data }) => {
-      if (data.n < 5) throw new DomainError('conflict', 'wrong', 'wrong');
-    });
-    await process([...batchOf(5), unreadable], never);
-    inbox.calls.splice(0);
-    await process(batchOf(8).slice(5), never);
-    expect(inbox.calls).to.deep.equal([3]);
-  });
-
-  it('does not slow down when other events of the batch succeed', async () => {
-    const { process, inbox } = build({ throttleAfter: 2 }, failing(0, 1, 2, 3));
-    await process(batchOf(6), never);
-    inbox.calls.splice(0);
-    await process(batchOf(6).slice(4), never);
-    expect(inbox.calls).to.deep.equal([2]);
-  });
-
   it('retries an event whose row is locked, without counting a try', async () => {
     const cause = Object.assign(new Error('canceling statement due to lock timeout'), { code: '55P03' });
     const locked = new DomainError('unavailable', 'store_unavailable', 'another transaction holds a lock', { cause });

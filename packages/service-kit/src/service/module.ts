@@ -62,11 +62,6 @@ export interface ServiceAdapters {
   /** Types of timers that may wait for other systems, such as a payment gateway. Other timers do not wait for them. */
   readonly slowTimers?: readonly string[];
   /**
-   * Whether the service slows down after ten failed events in a row, so that a fault does not dead-letter its whole queue. Default true. Turn
-   * it off if one type of events can fail for a long time while the others must continue.
-   */
-  readonly slowsDownAfterFailures?: boolean;
-  /**
    * While events of several orders arrive together from RabbitMQ, the service waits this long between batches. Larger batches need much less
    * CPU, but each event may be delayed by as much. Default 0.
    */

@@ -18,12 +18,4 @@ describe('An extension of the voucher service', () => {
       'VoucherPolicyTimeout.ms must be',
     );
   });
-
-  it('does not let the failures of its own policy slow down other events', () => {
-    const withPolicy = assemble(({ value }) => value(VoucherPolicy, { ruleFor: () => Promise.resolve(undefined) }));
-    expect([assemble(() => undefined), withPolicy].map((adapters) => adapters.slowsDownAfterFailures)).to.deep.equal([
-      true,
-      false,
-    ]);
-  });
 });
