@@ -4,6 +4,7 @@ import type { ConsumerDefinition } from './consumers/sources.js';
 import { TimerRunner } from './consumers/timer-runner.js';
 import { adviseCommand } from './core/advice.js';
 import { type DatabaseClient, type Queryable, untilAborted, withDeadlines } from './core/database-client.js';
+import { batchKeyBy } from './core/extensions.js';
 import { type EventBus, RefusedEvent } from './core/ports.js';
 import type { DeclaredSchedule } from './features/cron/schedules.js';
 import type { DeclaredConsumer } from './declared-consumer.js';
@@ -40,7 +41,7 @@ export interface Setup<Tx> {
   readonly reports: Reports;
   readonly listen: RuntimeOptions['listen'];
   readonly busOptions: BusOptions;
-  /** Opens the bus of a service without `broker`. */
+  /** Opens the bus of a service with `broker: 'memory'`. */
   readonly joinProcess: () => EventBus;
   readonly isStopping: () => boolean;
   readonly offsetMs: () => number;
@@ -49,8 +50,8 @@ export interface Setup<Tx> {
 
 const confirmMs = { broker: 6_000, inProcess: 2_000 };
 /**
- * The default retries end after about a minute. After this many failures in a row, the default consumer slows down, so that a fault
- * that affects all events does not dead-letter its whole queue.
+ * The default retries end after about a minute. After this many failures in a row, the default consumer slows down for that event
+ * type, so that a fault does not dead-letter all its events.
  */
 const throttleAfter = 100;
 
@@ -157,7 +158,7 @@ const definitionOf = <Tx>(
     deadlineTypes,
     schedules: schedules.withWork(inbox),
     places: { concurrency, batchSize, prefetch },
-    batchBy: group && batchSize > 1 ? [...(batchBy ?? []), group.by] : batchBy,
+    batchKeyOf: batchSize > 1 ? batchKeyBy(batchBy, group?.by) : undefined,
     ordered,
     exchange,
     hasDecode: options.decode !== undefined,

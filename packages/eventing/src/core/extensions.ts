@@ -70,9 +70,24 @@ export const extensionsOf = (event: object): ExtensionValues =>
       .slice(0, max.extensions),
   );
 
-/** Returns a key that is the same for all events that have the same values for these extensions. */
-export const groupOf = (event: CloudEvent, names: readonly string[]): string =>
-  JSON.stringify(names.map((name): unknown => Reflect.get(event, name)));
+/**
+ * Returns a function that gives equal keys to the events that may share a batch. Without `batchBy`, all their extensions must be equal,
+ * because middleware may apply the first event's tenant to the whole batch. A batch never spans groups.
+ */
+export const batchKeyBy =
+  (batchBy: readonly string[] | undefined, groupBy: string | undefined) =>
+  (event: CloudEvent): string => {
+    const names = batchBy ?? listExtensionNames(event);
+    if (names.length === 0 && groupBy === undefined) return '';
+    const all = groupBy === undefined ? names : [...names, groupBy];
+    return JSON.stringify(all.map((name): unknown => [name, Reflect.get(event, name)]));
+  };
+
+/** Unlike `extensionsOf`, this includes the extensions of other publishers that `publish` would refuse. */
+const listExtensionNames = (event: CloudEvent): readonly string[] =>
+  Object.keys(event)
+    .filter((name) => !reserved.has(name))
+    .toSorted();
 
 /**
  * Returns the event with the id that the user gave it. Inside the library, a timer has the id of its row, which changes each time

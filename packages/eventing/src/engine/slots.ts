@@ -1,5 +1,4 @@
 import type { CloudEvent } from '../core/event.js';
-import { groupOf } from '../core/extensions.js';
 import { type Processor, release, type Turn } from '../core/ports.js';
 import type { MessageTest } from './attempt.js';
 import { ByteBudget, smallBytes } from './byte-budget.js';
@@ -17,8 +16,8 @@ interface SlotsOptions {
   readonly concurrency: number;
   /** The maximum number of events in one slot. */
   readonly batchSize: number;
-  /** The events in a slot have equal values for these extensions. */
-  readonly batchBy?: readonly string[] | undefined;
+  /** The events in a slot have equal keys. */
+  readonly batchKeyOf?: ((event: CloudEvent) => string) | undefined;
   /** Called when `isSaturated` has changed. */
   readonly onSaturation: () => void;
   /** Called when a slot has finished messages that occupied it for `ms`. */
@@ -30,8 +29,7 @@ interface Waiting {
   readonly task: Task;
   /** Undefined when it was dropped to save memory. The message is then decoded again. */
   readonly decoded: DecodedTask | undefined;
-  /** The event's values for the extensions in `batchBy`. */
-  readonly group: string | undefined;
+  readonly batchKey: string | undefined;
   /** See `Work.nameHandlers`. */
   readonly handlers: string | undefined;
   /** Since when the message has been waiting only for a slot, on the clock of `performance.now()`. */
@@ -174,7 +172,7 @@ export class Slots implements Load {
   }
 
   private readonly add = (tasks: readonly Task[]): void => {
-    const { scheduler, prefetch, batchBy } = this.options;
+    const { scheduler, prefetch, batchKeyOf } = this.options;
     for (const task of tasks) {
       const decoded = scheduler.inFlight.decodeOrSettle(task);
       if (!decoded) continue;
@@ -183,7 +181,7 @@ export class Slots implements Load {
       const waiting: Waiting = {
         task,
         decoded: this.bytes.waiting.admits(length) ? decoded : undefined,
-        group: batchBy && groupOf(decoded.event, batchBy),
+        batchKey: batchKeyOf?.(decoded.event),
         handlers: task.work.nameHandlers?.(decoded.event),
       };
       const earlier = this.subjects.get(subject);
@@ -276,9 +274,9 @@ export class Slots implements Load {
     let last: Waiting | undefined;
     let maxSize = batchSize;
     const maxSizeWith = ({ message }: Task): number => Math.min(maxSize, message.postponed?.maxBatchSize ?? Infinity);
-    const mayJoin = ({ task, group, handlers }: Waiting): boolean => {
+    const mayJoin = ({ task, batchKey, handlers }: Waiting): boolean => {
       if (this.isTurnRunning(task)) return false;
-      return !last || (group === last.group && handlers === last.handlers && slot.tasks.length < maxSizeWith(task));
+      return !last || (batchKey === last.batchKey && handlers === last.handlers && slot.tasks.length < maxSizeWith(task));
     };
     const fits = ({ task }: Waiting): boolean => {
       if (slot.tasks.length === 0) return true;

@@ -1,7 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { expect } from 'chai';
 import type pg from 'pg';
-import { InvalidValue, type NewEvent } from '../../src/index.js';
+import { type ConsumerOptions, InvalidValue, type NewEvent } from '../../src/index.js';
 import { countOf, Services, writeEffect } from '../support/services.js';
 import { eventOf } from './thing-events.js';
 
@@ -28,6 +28,37 @@ describe('Extensions and ids', () => {
       await shop.idle();
       expect(batches).to.deep.equal(['adg', 'be', 'cf']);
     });
+
+    const batchings: Record<string, [options: Pick<ConsumerOptions, 'group' | 'batchBy'>, batches: string[]]> = {
+      'divide batches by default': [{}, ['ab', 'c', 'd', 'ef']],
+      'divide the batches of a group by default': [{ group: { by: 'carrier' } }, ['ab', 'c', 'd', 'ef']],
+      'divide batches only as batchBy says': [{ batchBy: ['tenant'] }, ['abd', 'c', 'ef']],
+      'share a batch with an empty batchBy': [{ batchBy: [] }, ['abcdef']],
+    };
+    for (const [name, [options, expected]] of Object.entries(batchings))
+      it(name, async () => {
+        const shop = services.open();
+        const batches: string[] = [];
+        shop.consumer('report', { ...options, concurrency: 1 }).onBatch('thing.made', (events) => {
+          batches.push(
+            Array.from(events, ({ subject }) => subject)
+              .toSorted()
+              .join(''),
+          );
+        });
+        const events = [
+          eventOf('a', { tenant: 'north', carrier: 'ship' }),
+          { ...eventOf('b', { carrier: 'ship', tenant: 'north' }), correlationId: 'another-flow' },
+          eventOf('c', { tenant: 'south', carrier: 'ship' }),
+          eventOf('d', { tenant: 'north' }),
+          eventOf('e'),
+          eventOf('f'),
+        ];
+        await shop.start();
+        await inTransaction((tx) => shop.publish(tx, events));
+        await shop.idle();
+        expect(batches.toSorted()).to.deep.equal(expected);
+      });
 
     it('are not inherited, nor is the context of the publisher', async () => {
       const tenants = new AsyncLocalStorage<string>();
