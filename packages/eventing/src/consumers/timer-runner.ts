@@ -47,7 +47,7 @@ export class TimerRunner<Tx> {
         const found = events.filter(({ id }) => ids.has(id));
         await transaction.call((tx) => {
           // The guard fires a timer only when the handler sets or cancels that timer's own key, which ends a repeating timer too.
-          const guard = this.guardOf(timers, () => tx, { keepsRow: false });
+          const guard = this.guardOf(attempt, timers, () => tx, { keepsRow: false });
           return handle(found, tx, guard);
         });
         await withRole(transaction, first.role, async ({ tx }) => {
@@ -74,14 +74,15 @@ export class TimerRunner<Tx> {
    * to `onTransaction`.
    */
   async withoutTransaction(
-    { events: [event] }: Attempt,
+    attempt: Attempt,
     handle: (guard: KeyGuard<Tx>, onTransaction: (tx: Tx) => void) => Promise<undefined>,
   ): Promise<undefined> {
+    const [event] = attempt.events;
     const timer = event && (await this.find(timerOf(event)));
     if (!timer) return undefined;
     let ownTx: Tx | undefined;
     // The handler may still run after its transaction has committed. The row stays, so that a timer which replaces it waits until then.
-    const guard = this.guardOf([timer], () => ownTx, { keepsRow: true });
+    const guard = this.guardOf(attempt, [timer], () => ownTx, { keepsRow: true });
     return handle(guard, (tx) => {
       ownTx = tx;
     });
@@ -99,6 +100,7 @@ export class TimerRunner<Tx> {
    * The guard resolves with whether the call may proceed.
    */
   private guardOf(
+    attempt: Attempt,
     timers: readonly RunningTimer[],
     ownTx: () => Tx | undefined,
     { keepsRow }: { readonly keepsRow: boolean },
@@ -117,7 +119,12 @@ export class TimerRunner<Tx> {
       await lockTimerKey(client, tx, service, key);
       // `ifExists: 'keep'` leaves a repeating timer as it is, also when the timer's own handler makes the call.
       const keepsRepeating = keepsExisting && Number(timer.repeats) === 1;
-      return fireTimers(client, tx, table, [{ ...timer, keepsRow: keepsRow || keepsRepeating, mayBeReplaced: false }]);
+      const isFired = await fireTimers(client, tx, table, [
+        { ...timer, keepsRow: keepsRow || keepsRepeating, mayBeReplaced: false },
+      ]);
+      attempt.lockedTimerKeys ??= new Set();
+      if (isFired) attempt.lockedTimerKeys.add(key);
+      return isFired;
     };
   }
 }

@@ -11,7 +11,7 @@ import type { Permit, RateLimiter } from './rate-limiter.js';
 import { retryAfterIn } from './retry-after.js';
 import type { SlowHandlers } from './slow-handlers.js';
 import type { TasksInFlight } from './tasks-in-flight.js';
-import { type DecodedTask, maxWaitForSlotMs, type Task } from './tasks.js';
+import { type DecodedTask, hasExpiredClaim, maxWaitForSlotMs, type Task } from './tasks.js';
 import type { TimerPriority } from './timer-priority.js';
 import { failuresOf, isInGracePeriod } from './uncounted-retries.js';
 
@@ -29,7 +29,7 @@ export interface AttemptRunnerOptions extends AttemptOptions {
 export interface Delivery {
   readonly tasks: readonly DecodedTask[];
   readonly first: DecodedTask;
-  /** Whether other events of its batch were handled. Its failure then does not slow down the consumer. */
+  /** Whether other events of its type were handled in its batch. Its failure then does not slow down that type. */
   readonly isAmongSuccesses: boolean;
   /** The attempts that the handler has failed. One that met an outage, a pause or the rate limit does not count. */
   failedAttempts: number;
@@ -61,9 +61,8 @@ export class AttemptRunner {
     delivery.permit = undefined;
     if (mustYieldToSuspects(first)) await this.waitForSuspects(first.task);
     const lacksPermit = limiter && !permit;
-    const hasLapsed = tasks.some(({ task }) => task.message.claimLapsed?.aborted);
     // The wait for suspects has a time limit, so they may still be running.
-    if (this.inFlight.isOver(first.task) || hasLapsed || lacksPermit || mustYieldToSuspects(first)) {
+    if (this.inFlight.isOver(first.task) || hasExpiredClaim(tasks) || lacksPermit || mustYieldToSuspects(first)) {
       permit?.close();
       return { type: 'not-started' };
     }
@@ -171,7 +170,7 @@ export class AttemptRunner {
    */
   private async assessFailure(error: unknown, attempt: Attempt, delivery: Delivery, began: number): Promise<AttemptResult> {
     if (attempt.isCommitted) return { type: 'handled' };
-    if (attempt.lapse || attempt.lacksTurn) return { type: 'not-started' };
+    if (attempt.isEndedByLapse || attempt.lacksTurn) return { type: 'not-started' };
     if (attempt.heldBack) return { type: 'held-back', handlerCalls: attempt.heldBack };
     const isPermanent = permanentReason(error) !== undefined;
     const retryAfter = this.options.pause && !isPermanent ? retryAfterIn(error) : undefined;
@@ -210,20 +209,10 @@ export class AttemptRunner {
         onStart();
       };
     this.attempts.set(attempt, tasks);
-    for (const { task } of tasks) this.watchClaim(task.message);
+    for (const { task } of tasks) if (task.message.claim) task.message.claim.attempt = attempt;
     timerPriority?.noteAttempt(work.isUrgent === true, numberOf(message) > 1);
     countRunning(1);
     return attempt;
-  }
-
-  /** Tells the attempts of all messages that share this message's claim when it lapses. */
-  private watchClaim({ claimLapsed: signal }: Message): void {
-    if (!signal || this.watched.has(signal)) return;
-    this.watched.add(signal);
-    signal.addEventListener('abort', () => {
-      for (const [attempt, tasks] of this.attempts)
-        if (tasks.some(({ task }) => task.message.claimLapsed === signal)) attempt.noteLapse(signal.reason as Error);
-    });
   }
 
   private end(attempt: Attempt, began: number, error?: unknown): void {

@@ -44,6 +44,8 @@ export class Attempt {
   reason: Error | undefined;
   /** Set if the claim on an event has lapsed. */
   lapse: Error | undefined;
+  /** The keys of the attempt's timers whose rows its own transaction has locked. */
+  lockedTimerKeys: Set<string> | undefined;
   /** The events are recorded as handled, although the handler may still run. */
   isCommitted = false;
   /** The connection still responded after the handler failed, so the failure was not an outage. */
@@ -109,6 +111,11 @@ export class Attempt {
   /** Whether the delivery's deadline has passed, so that the messages must be returned to the broker. */
   get isLate(): boolean {
     return isLate(this.deadline);
+  }
+
+  /** Whether a lapsed claim has aborted the handler or kept it from starting. An error is then not the handler's own. */
+  get isEndedByLapse(): boolean {
+    return this.lapse !== undefined && (this.reason === this.lapse || this.begunAt === undefined);
   }
 
   /** Throws when no more work of this attempt may begin. */
@@ -205,8 +212,8 @@ export class Attempt {
    * But one that only waits for its transaction has made its calls to other systems, and abandoning it would repeat them.
    */
   noteLapse(reason: Error): void {
-    this.lapse = reason;
-    if (this.controller && this.isRunning) this.abandon(reason);
+    this.lapse ??= reason;
+    if (this.controller && this.isRunning) this.abandon(this.lapse);
   }
 
   abandon(reason: Error): void {

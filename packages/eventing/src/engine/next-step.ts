@@ -33,7 +33,7 @@ export interface Situation {
   readonly failedAttempts: number;
   /** The attempts that failed before the message was postponed, since its last retry delay. */
   readonly carriedAttempts: number;
-  /** Whether the delivery's deadline has passed. */
+  /** Whether the delivery's deadline has passed or its claim has expired. A failure then ends the delivery, so that it is counted in any case. */
   readonly isLate: boolean;
   /** Whether a handler was called under a group's rate limit. That limit is applied when a job is claimed, so each call needs a new claim. */
   readonly isTurnUsed: boolean;

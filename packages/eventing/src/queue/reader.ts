@@ -57,6 +57,7 @@ export interface QueueReaderOptions extends JobStoreOptions {
 /** Work tends to arrive in bursts, so extra claims follow. The pause between them doubles until the poll of the loop takes over. */
 const followUpMs = { first: 50, longest: 1_000 };
 const lockedPauseMs = { first: 20, longest: 1_000 };
+const renewLockedMs = 200;
 const afterFailureMs = 1_000;
 /** The maximum number of jobs that do not count towards the capacity while they wait to be settled. */
 const maxExcluded = 1_000;
@@ -86,6 +87,7 @@ export class QueueReader implements Source {
   /** How many claims in a row have found nothing, which decides the pause before the next. See `followUpMs`. */
   private emptyClaims = Infinity;
   private isStarted = false;
+  private nextRenewal: NodeJS.Timeout | undefined;
   private drained: Promise<void> | undefined;
   private onLastJobEnded: (() => void) | undefined;
 
@@ -172,10 +174,8 @@ export class QueueReader implements Source {
     return this.options.aroundClaim?.(this.claimJobs, this.room) ?? this.claimJobs();
   }
 
-  async renew(): Promise<void> {
-    const sentAt = performance.now();
-    if (this.jobs.size > 0) await this.store.renew([...this.jobs]);
-    this.lease.renewed(sentAt);
+  renew(): Promise<void> {
+    return this.renewJobs([...this.jobs]);
   }
 
   readonly onError = (error: unknown): void => {
@@ -199,6 +199,18 @@ export class QueueReader implements Source {
     } finally {
       this.failingWrites.delete(work);
     }
+  }
+
+  /** A renewal skips a timer that a transaction has locked. It is tried again soon, so that a short lock does not cost the claim. */
+  private async renewJobs(jobs: readonly Job[]): Promise<void> {
+    if (jobs.length === 0) return;
+    const sentAt = performance.now();
+    const endangered = this.lease.renewed(jobs, await this.store.renew(jobs), sentAt);
+    if (endangered.length === 0) return;
+    clearTimeout(this.nextRenewal);
+    this.nextRenewal = setTimeout(() => {
+      this.renewJobs(endangered.filter((job) => this.jobs.has(job))).catch(this.onError);
+    }, renewLockedMs).unref();
   }
 
   private get room(): number {

@@ -3,7 +3,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { batched, inChunks } from '../core/collections.js';
 import { nameOf, type Queryable } from '../core/database-client.js';
 import type { Failure, Message, Outcome } from '../core/ports.js';
-import { microsecondsOf, millisecondsOf, type Parameter, timeOf, skipDiskFlush } from '../postgres/sql.js';
+import { arrayIn, arrayOf, microsecondsOf, millisecondsOf, type Parameter, timeOf, skipDiskFlush } from '../postgres/sql.js';
 import { claimTag } from './claim-loop.js';
 import { Cursor } from './cursor.js';
 import { letterOf } from './dead-letters.js';
@@ -142,12 +142,28 @@ export class JobStore {
     return { jobs, overdueMs, nextMs: Math.ceil(msBetween(now, nextDue)), claimedUpTo: began };
   }
 
-  /** Extends the claims of jobs, including a claim that a successor has inherited (see `releaseSuccessor`). */
-  async renew(jobs: readonly Job[]): Promise<void> {
-    const { functions, claimMs } = this.options.table;
-    const text = `select eventing.renew_${functions}($1::text,
-      array(select job from json_populate_recordset(null::eventing.held_job, $2::text::json) job), $3::integer)::text as renewed`;
-    await this.query('renew', text, [this.owner, toClaimsJson(jobs), claimMs]);
+  /**
+   * Extends the claims of jobs, including a claim that a successor has inherited (see `releaseSuccessor`). Resolves with the timers that
+   * it had to skip, because a transaction has locked their rows.
+   */
+  async renew(jobs: readonly Job[]): Promise<ReadonlySet<Job>> {
+    const { name, functions, claimMs, hasKeyIn } = this.options.table;
+    const [renewal] = await this.query<{ now: number | string }>(
+      'renew',
+      `select ${microsecondsOf('now()')} as now, eventing.renew_${functions}($1::text,
+         array(select job from json_populate_recordset(null::eventing.held_job, $2::text::json) job), $3::integer)::text as renewed`,
+      [this.owner, toClaimsJson(jobs), claimMs],
+    );
+    if (!hasKeyIn) return new Set();
+
+    // A statement does not see what its own function has written, so this needs a second one.
+    const rows = await this.query<Pick<Job, 'key' | 'claim'>>(
+      'find-unrenewed',
+      `select key, claim::text as claim from ${name} where ${hasKeyIn(arrayIn('$1', 'text'))} and claimed_until < ${timeOf('$2')}`,
+      [arrayOf(jobs.map(({ key }) => key)), `${Number(renewal?.now) + (claimMs - 1) * 1_000}`],
+    );
+    const unrenewed = new Set(rows.map(({ key, claim }) => `${claim} ${key}`));
+    return new Set(jobs.filter(({ key, claim }) => unrenewed.has(`${claim} ${key}`)));
   }
 
   /** Removes one job or several whose handlers have succeeded, unless their claims were lost. */

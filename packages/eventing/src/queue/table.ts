@@ -17,6 +17,8 @@ export interface QueueTable {
    * locked rows.
    */
   readonly isSetByUsers?: true;
+  /** For such a table: an SQL condition that finds its rows by an array of keys, through an index. */
+  readonly hasKeyIn?: (keys: string) => string;
   /** Whether the handler's own transaction removes the job. */
   readonly isFinishedByHandler?: true;
   /** What happens after the last failure. A job that is held stays in its row until an operator acts. */

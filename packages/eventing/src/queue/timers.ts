@@ -63,6 +63,7 @@ export const namedTimersTable: QueueTable = {
   functions: 'named_timers',
   claimMs: usualClaimMs,
   isSetByUsers: true,
+  hasKeyIn: (keys) => `id = any (array(select unnest(eventing.find_timer_ids(${keys}))))`,
   afterLastFailure: 'dead-letter',
   toMessage: readMessage,
   moveTimes: (earlier) => `update eventing.jobs set ${earlier('due', 'first_failed_at')} where key is not null`,
@@ -76,6 +77,7 @@ export const defaultTimersTable: QueueTable = {
   // After a crash, another process fires the timers within 5 seconds.
   claimMs: 3_500,
   isSetByUsers: true,
+  hasKeyIn: (keys) => `key = any (${keys})`,
   isFinishedByHandler: true,
   afterLastFailure: 'hold',
   maxFailedDeliveries: (delays) => delays,

@@ -21,7 +21,15 @@ describe('The lease of a reader', () => {
     const job: Job = { key: id, id, claim: 'claim', due: 0, rounds: 0, message };
     inFlight.add(job);
     lease.claimed([job], sentAt);
-    return job.message?.claimLapsed;
+    const lapse = new AbortController();
+    const held = job.message?.claim;
+    if (held) held.attempt = { noteLapse: (reason) => lapse.abort(reason), lockedTimerKeys: new Set(['own']) };
+    return held && lapse.signal;
+  };
+  /** Returns the keys of the jobs that should be renewed again soon. */
+  const renew = (sentAt: number, lockedKeys: readonly string[] = []): readonly string[] => {
+    const jobs = [...inFlight];
+    return lease.renewed(jobs, new Set(jobs.filter(({ key }) => lockedKeys.includes(key))), sentAt).map(({ key }) => key);
   };
 
   it('counts from when the claim was sent, not from its answer', () => {
@@ -37,8 +45,8 @@ describe('The lease of a reader', () => {
   it('lasts from the latest renewal that was sent, in whichever order the answers arrive', () => {
     const signal = claim('a');
     clock.tick(7_000);
-    lease.renewed(6_000);
-    lease.renewed(3_000);
+    renew(6_000);
+    renew(3_000);
     claim('b');
     clock.tick(7_999);
     expect(signal?.aborted).to.equal(false);
@@ -50,11 +58,24 @@ describe('The lease of a reader', () => {
     claim('a');
     inFlight.clear();
     clock.tick(10_000);
-    lease.renewed(500);
+    renew(500);
     const signal = claim('b');
     clock.tick(8_999);
     expect(signal?.aborted).to.equal(false);
     expect(onLapse.callCount).to.equal(0);
+  });
+
+  it('lets only the claim of a locked row lapse, unless the lock ends in time or is held by its own handler', () => {
+    const signals = ['locked', 'freed', 'own', 'other'].map((key) => claim(key));
+    clock.tick(8_000);
+    expect(renew(6_000, ['locked', 'freed', 'own'])).to.deep.equal(['locked', 'freed']);
+    expect(renew(8_000, ['locked', 'own'])).to.deep.equal(['locked']);
+    clock.tick(1_000);
+    expect(signals.map((signal) => signal?.aborted)).to.deep.equal([true, false, false, false]);
+    expect([...inFlight].map(({ message }) => message?.claim?.expiresAt)).to.deep.equal([9_000, 17_000, 9_000, 17_000]);
+    expect(onLapse.callCount).to.equal(0);
+    clock.tick(8_000);
+    expect(signals[2]?.aborted, 'during an outage').to.equal(true);
   });
 
   it('lets a job finish whose claim has lapsed three times', () => {
