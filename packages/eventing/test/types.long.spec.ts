@@ -51,6 +51,11 @@ describe('The types of a service', () => {
       const strict = createEventing({ service: 'a', database, events, strict: true, onError: (_, { event }) => event?.subject });
       const fits: [StrictEventing<{ isTx: true }, Events>, Eventing<{ isTx: true }, Events>] = [strict, strict];
       const subject = 's';
+      const paid = { data: z.object({ cents: z.number() }), version: 2, upcasters: { 1: (old: { euros: number }) => old } };
+      const versioned = createEventing({ service: 'b', database, events: { paid } });
+      versioned.on('paid', ({ data }) => data.cents.toFixed()).publish(tx, { type: 'paid', subject, data: { cents: 1 } });
+      versioned.on('paid', ({ data }) => data.euros); ${planted}
+      versioned.publish(tx, { type: 'paid', subject, data: { euros: 1 } }); ${planted}
       strict.publish(tx, [{ type: 'charge.made', subject, data: {} }, { type: 'charge.failed', subject, data: { reason: '' } }]);
       strict.publish(tx, { type: 'charge', subject, data: {}, eventId: 'e', correlationId: 'c', extensions: { tenant: undefined } });
       strict.publish(tx, { type: 'charge.faild', subject, data: { reason: '' } }); ${planted}

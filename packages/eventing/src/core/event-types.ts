@@ -5,16 +5,13 @@ import { toText } from './thrown.js';
 import { matchesTopic } from './topics.js';
 import { InvalidValue, reservedFor, type Schema, validate } from './validation.js';
 
-/** Schemas of event data by event type. A type whose data has changed has a `VersionedSchema`. */
-export type EventSchemas = Readonly<Record<string, Schema | VersionedSchema>>;
-
 /** The options `events` and `strict` of a service. */
 export class EventTypes {
   private readonly versioned = new Map<string, VersionedSchema>();
 
   /** Throws InvalidValue for an invalid version or upcaster. */
   constructor(
-    private readonly schemas: EventSchemas | undefined,
+    private readonly schemas: Readonly<Record<string, Schema | VersionedSchema>> | undefined,
     private readonly isStrict = false,
   ) {
     for (const [type, value] of Object.entries(schemas ?? {})) {

@@ -1,11 +1,11 @@
 import type { CloudEvent, VersionedSchema } from '../core/event.js';
-import type { EventSchemas } from '../core/event-types.js';
 import type { NewExtensions, WithExtensions } from '../core/extensions.js';
 import type { MessageProperties } from '../core/ports.js';
 import type { OutputOf, Schema } from '../core/validation.js';
 import type { Middleware } from './middleware.js';
 
-export type { EventSchemas };
+/** Schemas of event data by event type. A type whose data has changed has a `VersionedSchema`. */
+export type EventSchemas = Readonly<Record<string, Schema | VersionedSchema>>;
 
 /** The type of the option `events`. */
 export type Schemas = EventSchemas | undefined;
