@@ -37,7 +37,7 @@ import type {
   Schemas,
 } from './engine/consumer-types.js';
 import { HandlerScope } from './engine/handler-scope.js';
-import type { Middleware } from './engine/middleware.js';
+import type { Middleware, WithMiddleware } from './engine/middleware.js';
 import type { EraseFilter } from './features/jobs/erase-filter.js';
 import { eraseEvents, type EraseResult } from './features/jobs/erase.js';
 import {
@@ -143,6 +143,8 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
       if (this.lifecycle.running) throw new Error('Add handlers before start()');
     };
     this.shared = { service, namespace, scope, types, middleware: [], checkStopped, onError: reports.report };
+    const ofAdapter = (database as WithMiddleware<Tx>).createMiddleware?.();
+    if (ofAdapter) this.shared.middleware.push({ middleware: ofAdapter });
     const { concurrency, retry, timeoutMs, prefetch, rateLimit } = options;
     const handlers = new HandlerList(service, { concurrency, retry, timeoutMs, prefetch, rateLimit }, this.shared);
     this.consumers = [new DeclaredConsumer(handlers, this.shared)];

@@ -72,9 +72,6 @@ const createService = (all: Options | undefined): Eventing<unknown> => {
   if (!Number.isInteger(stopTimeoutMs) || stopTimeoutMs < 0 || stopTimeoutMs > longestStopMs)
     throw new InvalidValue(`stopTimeoutMs: must be a whole number from 0 to ${longestStopMs}`);
   const eventing = createEventing({ ...options, onError });
-  // Providers write through injected repositories, which must join the handler's transaction, or a retry would repeat their writes.
-  const sharing = (options.database as { shareTransactions?(): Middleware<unknown> }).shareTransactions?.();
-  if (sharing) eventing.use(sharing);
   for (const one of middleware) eventing.use(one);
   return consume ? eventing : withoutConsumers(eventing, options);
 };

@@ -8,7 +8,7 @@ import {
   longestStatementMs,
   TransactionRequiredError,
 } from '../core/database-client.js';
-import type { Middleware } from '../engine/middleware.js';
+import type { WithMiddleware } from '../engine/middleware.js';
 import { endedByHandler, ignore, lastStatement, refuse, throwUncommitted, throwUnconnected } from './failures.js';
 import { checkNestedIsolation } from './isolation.js';
 import { PgLoan } from './pg-loan.js';
@@ -18,8 +18,8 @@ import { lentRunners, SharedTransactions } from './typeorm-shared.js';
 /**
  * Adapts a TypeORM data source. As `tx`, pass the entity manager that the callback of `dataSource.transaction()` receives.
  *
- * With `eventing.use(database.shareTransactions())`, everything that a handler does through the data source joins its transaction,
- * including repositories and `BaseEntity`. The NestJS module and a shop's added services do that for you.
+ * Everything that a handler does through the data source joins its transaction, including repositories and `BaseEntity`. For a write
+ * that must survive the handler's failure, use this adapter's `query` or `transaction`.
  *
  * Subscribers also run for a handler's transaction. If a transaction hook throws before the commit, that costs an attempt. An
  * error in `afterTransactionCommit` only goes to `onError`.
@@ -29,9 +29,7 @@ import { lentRunners, SharedTransactions } from './typeorm-shared.js';
  * of your own fails before the handler has run, the library cannot tell that from a refused login. It then repeats the attempt as
  * in an outage, and `status()` reports `stalled`.
  */
-export const fromTypeOrm = (
-  dataSource: DataSource,
-): DatabaseClient<EntityManager> & { shareTransactions(): Middleware<EntityManager> } => {
+export const fromTypeOrm = (dataSource: DataSource): DatabaseClient<EntityManager> => {
   const withRunner = async <Result>(use: (runner: Runner, session: PgSession) => Promise<Result>): Promise<Result> => {
     // The pool exists only once the data source is initialized.
     listenForErrors((dataSource.driver as { readonly master?: Pool }).master);
@@ -44,7 +42,7 @@ export const fromTypeOrm = (
       await release();
     }
   };
-  return {
+  const client: DatabaseClient<EntityManager> & WithMiddleware<EntityManager> = {
     query: (statement) =>
       withRunner((runner, session) => session.run(statement, () => runner.query(statement.text, [...(statement.values ?? [])]))),
     transaction: (work, options) => {
@@ -60,13 +58,14 @@ export const fromTypeOrm = (
       return tx.query(text, [...values]);
     },
     lend: (tx) => transactions.get(tx)?.lend() ?? lendForeign(tx),
-    shareTransactions: () => SharedTransactions.enable(dataSource).middleware,
+    createMiddleware: () => SharedTransactions.enable(dataSource).middleware,
     abandon: async (tx, end) => {
       const own = transactions.get(tx);
       if (own) own.session.abandon(end);
       else abandonConnection(await tx.queryRunner?.connect(), end);
     },
   };
+  return client;
 };
 
 type Runner = QueryRunner & { transactionDepth: number; readonly databaseConnection?: object };

@@ -93,3 +93,8 @@ const markHandled = <Result>(promise: Promise<Result>): Promise<Result> => {
   promise.catch(() => undefined);
   return promise;
 };
+
+/** A database adapter that must run around every handler, outside the service's own middleware. */
+export interface WithMiddleware<Tx> {
+  createMiddleware?(): Middleware<Tx>;
+}

@@ -71,7 +71,6 @@ export const assembleTypeOrmService = async (
     retention: { inboxMs: Math.round(INBOX_RETENTION_DAYS * dayMs) },
     onError: (err, context) => warnAboutBackground(log, err, 'a handler or background task failed', context),
   });
-  eventing.use(unitOfWork.shared.middleware);
   let begin: (() => void) | undefined;
   let movedTime = { offsetMs: 0 };
   hosts.set(eventing, {

@@ -41,10 +41,10 @@ export abstract class TypeOrmUnitOfWork {
 /** PostgreSQL ends a transaction that sends nothing for this long, so that a frozen instance does not keep its locks. */
 const limitIdleTime = `set local idle_in_transaction_session_timeout = '60s'`;
 
-/** Finds the current transaction in the asynchronous context. The service's `eventing` must use `client`, and `shared.middleware`. */
+/** Finds the current transaction in the asynchronous context. The service's `eventing` must use `client`. */
 export class AmbientUnitOfWork extends TypeOrmUnitOfWork {
   readonly client: DatabaseClient<EntityManager>;
-  readonly shared: SharedTransactions;
+  private readonly shared: SharedTransactions;
 
   constructor(
     private readonly dataSource: DataSource,
