@@ -2,9 +2,11 @@ import { sql } from 'drizzle-orm';
 import type { Pool } from 'pg';
 import { type DatabaseClient, isReadOnly, type Loan, type Statement, TransactionRequiredError } from '../core/database-client.js';
 import {
-  ended,
+  committedByHandler,
   endSession,
+  ended,
   ignore,
+  isCommit,
   lastStatement,
   mayBeginTransaction,
   refuse,
@@ -287,6 +289,7 @@ const lendPostgresJs = (client: object, own: Transaction | undefined): Required<
         // Drizzle calls this in an async function, which rejects then.
         if (isClosed) throw ended();
         if (own?.lost) throw own.lost;
+        if (isCommit(args[0])) throw committedByHandler();
         mayBeRestarted ||= mayBeginTransaction(args[0]);
         return scope.unsafe(...args);
       },

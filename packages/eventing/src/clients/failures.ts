@@ -1,5 +1,6 @@
 import { CommitRefused, noteConnectionState, sqlStateOf, TransactionRequiredError } from '../core/database-client.js';
 import { isError } from '../core/realms.js';
+import { PermanentError } from '../engine/failures.js';
 
 export const ignore = (): void => undefined;
 
@@ -23,6 +24,14 @@ export const endedByHandler = (cause?: unknown): Error =>
   isError(cause)
     ? new CommitRefused(`The handler has rolled back its transaction: ${cause.message}`, { cause })
     : new CommitRefused('The handler has ended its transaction. Return to commit it, and throw to roll it back.');
+
+/** A handler's COMMIT is refused, because it would commit the inbox record too, so that a later failure would not be retried. */
+export const isCommit = (sql: unknown): boolean => /^\s*(?:commit|end)\b|;\s*commit[\s;]*$/i.test(String(sql));
+
+export const committedByHandler = (): Error =>
+  new PermanentError(
+    'A handler cannot send COMMIT, because its transaction commits when it returns. Remove it, or use a savepoint',
+  );
 
 export const rolledBack = (): Error => new CommitRefused('The transaction was rolled back because a statement in it had failed');
 

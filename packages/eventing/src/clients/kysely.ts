@@ -8,7 +8,17 @@ import {
   TransactionRequiredError,
 } from '../core/database-client.js';
 import { isError } from '../core/realms.js';
-import { ended, ignore, lastStatement, mayBeginTransaction, refuse, spoilsConnection, throwUncommitted } from './failures.js';
+import {
+  committedByHandler,
+  ended,
+  ignore,
+  isCommit,
+  lastStatement,
+  mayBeginTransaction,
+  refuse,
+  spoilsConnection,
+  throwUncommitted,
+} from './failures.js';
 
 interface Executor {
   readonly isTransaction: boolean;
@@ -141,7 +151,9 @@ const lend = <Tx extends Executor>(tx: Tx): Loan<Tx> => {
         if (typeof member !== 'function') return member;
         return (...args: unknown[]): unknown => {
           if (ending.has(tx)) return refuse();
-          mayBeRestarted ||= mayBeginTransaction((args[0] as Partial<CompiledQuery> | undefined)?.sql);
+          const text = (args[0] as Partial<CompiledQuery> | undefined)?.sql;
+          if (isCommit(text)) return refuse(committedByHandler());
+          mayBeRestarted ||= mayBeginTransaction(text);
           return member.apply(connection, args);
         };
       },

@@ -1,6 +1,6 @@
 import type { Client } from 'pg';
 import type { Loan } from '../core/database-client.js';
-import { ended, endedByHandler, ignore, refuse } from './failures.js';
+import { committedByHandler, ended, endedByHandler, ignore, isCommit, refuse } from './failures.js';
 import type { PgSession } from './pg-session.js';
 
 type Callback = (error: Error) => void;
@@ -41,6 +41,7 @@ export class PgLoan<Tx extends object = Client> implements Loan<Tx>, ProxyHandle
     const { client, isRolledBack } = this.session;
     // After a handler's own ROLLBACK, each statement would commit by itself.
     if (this.isClosed || isRolledBack) return refuseQuery(args, client);
+    if (isCommit(textOf(args[0]))) return refuseQuery(args, client, committedByHandler);
     if (isSubmittable(args[0])) (this.submitted ??= []).push(args[0]);
     return client.query(...(args as [string]));
   };
@@ -72,6 +73,9 @@ export class PgLoan<Tx extends object = Client> implements Loan<Tx>, ProxyHandle
 const isSubmittable = (config: unknown): config is Submittable =>
   typeof config === 'object' && config !== null && 'submit' in config && typeof config.submit === 'function';
 
+const textOf = (config: unknown): unknown =>
+  typeof config === 'string' ? config : (config as { readonly text?: unknown } | undefined)?.text;
+
 /** Passes the error to the caller's callback if there is one, and otherwise returns a rejected promise. */
 const failCall = (error: Error, callback: unknown): Promise<never> | undefined => {
   if (typeof callback !== 'function') return refuse(error);
@@ -81,12 +85,12 @@ const failCall = (error: Error, callback: unknown): Promise<never> | undefined =
 
 const refuseEnd = (callback?: unknown): unknown => failCall(endedByHandler(), callback);
 
-const refuseQuery = ([config, ...rest]: unknown[], client: Client): unknown => {
+const refuseQuery = ([config, ...rest]: unknown[], client: Client, createError: () => Error = ended): unknown => {
   const callback = rest.find((argument): argument is Callback => typeof argument === 'function');
-  if (!isSubmittable(config)) return failCall(ended(), callback ?? (config as Partial<Submittable> | undefined)?.callback);
+  if (!isSubmittable(config)) return failCall(createError(), callback ?? (config as Partial<Submittable> | undefined)?.callback);
   if (callback) config.callback ??= callback;
   config.on?.('error', ignore);
-  process.nextTick(() => config.handleError(ended(), client.connection));
+  process.nextTick(() => config.handleError(createError(), client.connection));
   return config;
 };
 

@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Loan } from '../core/database-client.js';
-import { ended, ignore, mayBeginTransaction, refuse } from './failures.js';
+import { committedByHandler, ended, ignore, isCommit, mayBeginTransaction, refuse } from './failures.js';
 import { checkNestedIsolation } from './isolation.js';
 import { beginIn, observeRequests, type PrismaRequest, type PrismaTransaction, transactionOf } from './prisma-internals.js';
 
@@ -93,7 +93,9 @@ export const lendTransaction = <Tx extends Executor>(tx: Tx, onError: (error: un
   const guardMethod =
     (method: Method, self: unknown): Method =>
     (...args) => {
-      mayBeRestarted ||= mayBeginTransaction(rawSqlOf(args[0]));
+      const text = rawSqlOf(args[0]);
+      if (isCommit(text)) return refuse(committedByHandler());
+      mayBeRestarted ||= mayBeginTransaction(text);
       const result = calls.run({ transaction, isOperation: isInOperation(), onError }, () => method.apply(self, args));
       return isOperation(result) ? guardOperation(result) : result;
     };

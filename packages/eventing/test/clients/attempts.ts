@@ -62,7 +62,13 @@ const open = async (connect: Connect, admin: pg.Pool) => {
   const errors: string[] = [];
   const onError = (error: unknown) => void errors.push(String(error));
   const hooks: Hooks = {};
-  const eventing = createEventing({ service: 'notes', namespace: name, database: withHooks(service.database, hooks), onError });
+  const eventing = createEventing({
+    service: 'notes',
+    broker: 'memory',
+    namespace: name,
+    database: withHooks(service.database, hooks),
+    onError,
+  });
   const column = async (text: string) => (await server.query<[unknown]>({ text, rowMode: 'array' })).rows.flat();
   const letters = () => column('select error from eventing.dead_letters');
   return {
@@ -209,8 +215,13 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   }, /has ended its transaction/),
   'counts a ROLLBACK after which the handler commits another transaction': counts(async (service, tx) => {
     await service.run(tx, 'rollback and chain');
-    await service.run(tx, 'commit');
+    // The comment hides it from the check of the text.
+    await service.run(tx, '/* own */ commit');
   }, /has ended its transaction/),
+  "refuses a handler's own COMMIT, which would keep half of its work": counts(async (service, tx) => {
+    await service.run(tx, 'begin');
+    await service.run(tx, 'COMMIT');
+  }, /cannot send COMMIT/),
   'does not count an error before BEGIN, which a refused login would cause too': async ({
     eventing,
     service,
