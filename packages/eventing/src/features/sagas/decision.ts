@@ -43,6 +43,8 @@ export class Decision<Tx> {
   #stateToRead: object;
   /** The input of the schema, once the state has changed. Stored output would be transformed a second time by the next step. */
   #stateToStore: object | undefined;
+  /** The fields of `#stateToRead` as text, from when the handler first read it. */
+  #fieldsAsRead: ReadonlyMap<string, string> | undefined;
   #reason: string | undefined;
   #deadlineMs: number | null | undefined;
   #isClosed = false;
@@ -70,6 +72,7 @@ export class Decision<Tx> {
     } finally {
       saga.#isClosed = true;
     }
+    saga.#checkNotMutated();
     const step = saga.#step;
     const schema = saga.#rules.state;
     const state = saga.#stateToStore && jsonObjectOf('state', saga.#stateToStore);
@@ -86,6 +89,7 @@ export class Decision<Tx> {
   }
 
   get state(): object {
+    this.#fieldsAsRead ??= describeFields(this.#stateToRead);
     return this.#stateToRead;
   }
 
@@ -144,11 +148,23 @@ export class Decision<Tx> {
   }
 
   #changeState(change: object): void {
+    this.#checkNotMutated(Object.keys(change));
+    this.#fieldsAsRead = undefined;
     const schema = this.#rules.state;
     const state = mergeState(this.#stateToStore ?? this.#row.state, change);
     this.#stateToStore = state;
     if (schema) this.#stateToRead = transformOr(schema, state, { ...this.#stateToRead, ...change });
     else this.#stateToRead = jsonObjectOf('state', state);
+  }
+
+  /** Only what `goTo` gets is stored, so any other change would be lost. */
+  #checkNotMutated(passed: readonly string[] = []): void {
+    const before = this.#fieldsAsRead;
+    if (!before) return;
+    const after = describeFields(this.#stateToRead);
+    const name = [...before.keys(), ...after.keys()].find((one) => before.get(one) !== after.get(one) && !passed.includes(one));
+    if (name !== undefined)
+      throw new InvalidValue(`state: "${name}" was changed in place, which is not stored. Pass it to goTo(step, { ${name} })`);
   }
 
   #checkEvent(type: string, data: object): Promise<SagaEvent> {
@@ -167,6 +183,12 @@ export class Decision<Tx> {
     if (isEnd(this.#step)) throw new InvalidValue(`${call}: the saga has ended, in the step "${this.#step}"`);
   }
 }
+
+/** A schema can return values that JSON cannot write, so this uses `inspect`. */
+const describeFields = (state: object): ReadonlyMap<string, string> => {
+  const whole = { depth: null, maxArrayLength: null, maxStringLength: null, compact: true, breakLength: Infinity };
+  return new Map(Object.entries(state).map(([name, value]) => [name, inspect(value, whole)]));
+};
 
 /** Returns undefined if nothing was added, so that the stored compensations are not written again. */
 const appendUndo = (stored: readonly SagaEvent[], added: readonly SagaEvent[]): readonly SagaEvent[] | undefined => {

@@ -29,6 +29,18 @@ describe('the state of a saga', () => {
       expect(() => decisionWith().goTo('one', { order: { seats } })).to.throw(/^state: "seats" is .* JSON cannot store/);
   });
 
+  it('refuses a change in place, unless goTo gets that field', async () => {
+    const addSeat = (finish: (saga: Decision<null>, seats: number[]) => unknown) =>
+      Decision.gather(decisionWith().goTo('one', { seats: [1] }), (saga) => {
+        const { seats } = saga.state as { seats: number[] };
+        seats.push(2);
+        return finish(saga, seats);
+      });
+    for (const finish of [() => undefined, (saga: Decision<null>) => saga.goTo('one', { name: 'Ada' })])
+      expect(String(await failureOf(addSeat(finish)))).to.include('"seats" was changed in place');
+    expect((await addSeat((saga, seats) => saga.goTo('one', { seats }))).state).to.deep.equal({ seats: [1, 2] });
+  });
+
   it('shows a change as the next step will read it', () => {
     expect(decisionWith().goTo('one', { at: new Date(0) }).state).to.deep.equal({ at: '1970-01-01T00:00:00.000Z' });
   });
