@@ -125,7 +125,7 @@ create table eventing.dead_letters (
 );
 create index dead_letters_parked_at on eventing.dead_letters (parked_at, letter_id);
 
--- The patterns of each consumer with a `broker`, and whether it has moved to RabbitMQ.
+-- The patterns of each consumer whose queue is not in memory, and whether it has moved to RabbitMQ.
 create table eventing.queues (
   consumer text not null,
   id uuid not null default gen_random_uuid(),
@@ -487,7 +487,7 @@ create table eventing.bindings (
   constraint bindings_pkey primary key (consumer, pattern)
 );
 
--- Since when each service has published through its present transport.
+-- Since when each service has published through its present transport, and which built-in services have shared its process.
 create table eventing.publishers (
   service text not null,
   namespace text not null,
@@ -523,7 +523,7 @@ create table eventing.retries (
 create index retries_latest_due_at on eventing.retries (latest_due_at);
 create index retries_of_consumer on eventing.retries (service, latest_due_at, source, id);
 
--- For the console: how far each consumer was checked for lost events, and the positions of those that it lacks.
+-- For the console: how far each consumer was checked for lost events, and the positions of those that it lacks, which retention keeps.
 create table eventing.consumer_accounts (
   consumer text not null,
   revision uuid not null,

@@ -332,7 +332,7 @@ const run = async (): Promise<number> => {
     case 'consumers': {
       const consumers = await withDatabase(url, listConsumers);
       if (consumers.length === 0)
-        print('No consumer has a queue in this database. A service with `broker` creates them when it starts.');
+        print("No consumer has a queue in this database. A service creates them when it starts, unless it has broker: 'memory'.");
       for (const { consumer, ...details } of consumers) print(`${consumer}: ${JSON.stringify(details)}`);
       return 0;
     }

@@ -305,7 +305,7 @@ export const behavesAsDatabaseClient = <Tx>(
 
     if (!withConsumers) return;
     const open = (onError: (error: unknown) => void) =>
-      createEventing({ service: 'notes', namespace: randomUUID(), database, onError });
+      createEventing({ service: 'notes', broker: 'memory', namespace: randomUUID(), database, onError });
     const handleAll = async (eventing: ReturnType<typeof open>, subjects: readonly string[]) => {
       await eventing.start();
       await service.begin((tx) =>

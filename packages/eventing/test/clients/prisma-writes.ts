@@ -53,7 +53,7 @@ export const joinsHandlersTransaction = (connect: (url: string) => Promise<Prism
       const errors: string[] = [];
       const database = fromPrisma<Tx>(client);
       const onError = (error: unknown) => void errors.push(String(error));
-      const eventing = createEventing({ service: 'notes', namespace: services.namespace, database, onError });
+      const eventing = createEventing({ service: 'notes', broker: 'memory', namespace: services.namespace, database, onError });
       prepare?.(eventing);
       eventing.on('note.requested', async (_, tx, { attempt }) => {
         await work(tx, attempt);

@@ -39,7 +39,13 @@ describe('A transaction that the service also controls, on a pool of one connect
     subscriber: EntitySubscriberInterface,
     andThen?: (tx: EntityManager) => unknown,
   ): Promise<{ notes: number; letters: string[] }> => {
-    eventing = createEventing({ service: 'notes', database, retry: { attempts: 1, delays: [] }, onError: () => undefined });
+    eventing = createEventing({
+      service: 'notes',
+      broker: 'memory',
+      database,
+      retry: { attempts: 1, delays: [] },
+      onError: () => undefined,
+    });
     eventing.on('note.due', async (_, tx) => {
       await tx.query('insert into note values (1)');
       await andThen?.(tx);
@@ -99,7 +105,7 @@ describe('A transaction that the service also controls, on a pool of one connect
   });
 
   it('is not needed by erase, because the adapter could join the transaction of the caller', async () => {
-    eventing = createEventing({ service: 'notes', database: { ...own, transaction: fail } });
+    eventing = createEventing({ service: 'notes', broker: 'memory', database: { ...own, transaction: fail } });
     expect(await eventing.erase({ subject: 'b' })).to.deep.equal({ deleted: 0, remaining: 0 });
   });
 });

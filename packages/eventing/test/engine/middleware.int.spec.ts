@@ -94,7 +94,14 @@ describe('Middleware', () => {
     it('sees checked data, and no event that is invalid or was handled before', async () => {
       const { namespace, database } = services;
       const events = { 'thing.made': z.object({ text: z.string().startsWith('a').toUpperCase() }) };
-      const worker = createEventing({ service: 'worker', namespace, database, events, onError: () => undefined });
+      const worker = createEventing({
+        service: 'worker',
+        namespace,
+        database,
+        broker: 'memory',
+        events,
+        onError: () => undefined,
+      });
       const seen: string[] = [];
       worker.on('thing.made', writeEffect).use(({ events: [event] }, next) => (seen.push(textOf(event)), next()));
       const shop = services.open();

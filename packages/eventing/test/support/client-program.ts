@@ -8,7 +8,7 @@ const die = (): void => void process.kill(process.pid, 'SIGKILL');
 const { [NAME]: connect } = (await import(MODULE)) as Record<string, (url: string) => Promise<Service<unknown>>>;
 if (!connect) throw new Error(`${MODULE} exports no ${NAME}`);
 const { database, begin, insert, close } = await connect(DATABASE_URL);
-const eventing = createEventing({ service: 'notes', database });
+const eventing = createEventing({ service: 'notes', broker: 'memory', database });
 
 let handled: () => void = () => undefined;
 const isHandled = new Promise<void>((resolve) => (handled = resolve));

@@ -118,7 +118,7 @@ describe('A service', () => {
 
   it('shares the bus and the metrics of its process with createEventing', async () => {
     const heard = new Arrivals<string>();
-    const eventing = createEventing({ service: 'mail', database: fromPg(service.database.pool) });
+    const eventing = createEventing({ service: 'mail', database: fromPg(service.database.pool), broker: 'memory' });
     eventing.on('thing.*', ({ subject }) => heard.add(subject));
     await service.attach();
     service.start();

@@ -14,13 +14,10 @@ export const consumerReplayBody = z.strictObject({
     .min(1, 'must name a type')
     .max(100)
     .meta({ description: 'Types, or patterns such as `product.*`.' }),
-  force: z
-    .boolean()
-    .optional()
-    .meta({
-      description:
-        'Allows a `since` from which on retention has deleted inbox records of the consumer. The consumer then also handles events whose dead letters were discarded.',
-    }),
+  force: z.boolean().optional().meta({
+    description:
+      'Allows a `since` from which on retention has deleted inbox records of the consumer. The consumer then also handles events whose dead letters were discarded.',
+  }),
 });
 
 export const consumerReplay = z.object({
