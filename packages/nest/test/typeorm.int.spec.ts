@@ -52,6 +52,23 @@ describe('A handler that writes through injected parts of TypeORM', () => {
     expect(await handleWith(Handlers)).to.have.members(['repository 2', 'query 2', 'first 2', 'second 2']);
   });
 
+  it('fails the attempt if a failed savepoint has undone a write beside it', async () => {
+    @Injectable()
+    class Handlers {
+      constructor(@Inject('notes') private readonly notes: Notes) {}
+
+      @Handle('note.taken')
+      async take(_event: CloudEvent, tx: EntityManager, { attempt }: HandlerContext): Promise<void> {
+        const write = () => this.notes.insert({ text: `attempt ${attempt}` });
+        const failAfter = (other?: Promise<unknown>) =>
+          tx.transaction(() => Promise.resolve(other).then(() => Promise.reject(new Error('optional')))).catch(String);
+        if (attempt > 1) return void (await failAfter().then(write));
+        await failAfter(tx.query('select pg_sleep(0.02)').then(write));
+      }
+    }
+    expect(await handleWith(Handlers)).to.deep.equal(['attempt 2']);
+  });
+
   it('joins only transaction(work) in a consumer without a transaction', async () => {
     @Injectable()
     @Consumer('calls', { transaction: false })

@@ -9,6 +9,10 @@ interface Scope {
   manager: EntityManager | undefined;
   readonly signal: AbortSignal | undefined;
   hasSucceeded: boolean;
+  /** The savepoints that are open, outermost first. */
+  readonly open: Level[];
+  /** Whether a failed savepoint has undone statements of other code, which does not know of it. */
+  hasLostWork: boolean;
 }
 
 /** A scope, or a savepoint in it. */
@@ -16,6 +20,8 @@ interface Level {
   readonly scope: Scope;
   /** Resolves when the latest savepoint directly inside this level has ended. */
   lastNested: Promise<unknown>;
+  /** Whether code outside this savepoint has sent a statement while it was open. */
+  hasOtherWork?: boolean;
 }
 
 /** The runners that the library has lent. Only these may be shared, because their users can neither release nor commit them. */
@@ -43,10 +49,7 @@ export class SharedTransactions {
   private constructor(dataSource: DataSource) {
     const createQueryRunner = dataSource.createQueryRunner.bind(dataSource);
     dataSource.createQueryRunner = (mode) => this.runnerToJoin ?? createQueryRunner(mode);
-    const { manager } = dataSource;
-    const transaction = manager.transaction.bind(manager) as (...args: unknown[]) => Promise<never>;
-    manager.transaction = (...args: unknown[]) =>
-      this.runnerToJoin ? this.nest(() => transaction(...args)) : transaction(...args);
+    this.nestTransactionsOf(dataSource.manager);
   }
 
   readonly middleware: Middleware<EntityManager> = ({ tx, signal, onTransaction }, next) => {
@@ -66,8 +69,12 @@ export class SharedTransactions {
 
   /** Code that continues after `work` does not see the scope. */
   async inNewScope<Result>(work: () => Promise<Result>, manager?: EntityManager, signal?: AbortSignal): Promise<Result> {
-    const scope = { manager, signal, hasSucceeded: false };
+    const scope: Scope = { manager, signal, hasSucceeded: false, open: [], hasLostWork: false };
     const result = await this.levels.run({ scope, lastNested: Promise.resolve() }, work);
+    if (scope.hasLostWork)
+      throw new Error(
+        'A nested transaction failed, and its rollback also undid statements that ran at the same time. So the whole transaction is rolled back. Await a nested transaction before you begin other database work',
+      );
     scope.hasSucceeded = true;
     return result;
   }
@@ -82,13 +89,38 @@ export class SharedTransactions {
     return this.levels.run(undefined, work);
   }
 
+  nestTransactionsOf(manager: EntityManager): void {
+    const transaction = manager.transaction.bind(manager) as (...args: unknown[]) => Promise<never>;
+    manager.transaction = (...args: unknown[]) => this.nest(() => transaction(...args));
+  }
+
   /** Runs work that opens a savepoint. Savepoints form a stack, so those that are begun together, as by `Promise.all`, take turns. */
-  nest<Result>(work: () => Promise<Result>): Promise<Result> {
+  private nest<Result>(work: () => Promise<Result>): Promise<Result> {
     const outer = this.levels.getStore();
-    if (!outer) return work();
-    const result = outer.lastNested.then(() => this.levels.run({ scope: outer.scope, lastNested: Promise.resolve() }, work));
+    if (!outer || !this.runnerToJoin) return work();
+    const result = outer.lastNested.then(() => this.inSavepoint(outer.scope, work));
     outer.lastNested = result.catch(ignore);
     return result;
+  }
+
+  /** Call it for each statement of a handler's transaction. It becomes part of every open savepoint, also of those that its caller is not in. */
+  noteStatement(): void {
+    const level = this.levels.getStore();
+    const open = level?.scope.open ?? [];
+    for (const savepoint of open.slice(open.findIndex((one) => one === level) + 1)) savepoint.hasOtherWork = true;
+  }
+
+  private async inSavepoint<Result>(scope: Scope, work: () => Promise<Result>): Promise<Result> {
+    const level: Level = { scope, lastNested: Promise.resolve() };
+    scope.open.push(level);
+    try {
+      return await this.levels.run(level, work);
+    } catch (error) {
+      scope.hasLostWork ||= level.hasOtherWork === true;
+      throw error;
+    } finally {
+      scope.open.splice(scope.open.indexOf(level), 1);
+    }
   }
 
   private get scope(): Scope | undefined {

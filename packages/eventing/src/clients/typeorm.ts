@@ -19,7 +19,7 @@ import { lentRunners, SharedTransactions } from './typeorm-shared.js';
  * Adapts a TypeORM data source. As `tx`, pass the entity manager that the callback of `dataSource.transaction()` receives.
  *
  * Everything that a handler does through the data source joins its transaction, including repositories and `BaseEntity`. For a write
- * that must survive the handler's failure, use this adapter's `query` or `transaction`.
+ * that must survive the handler's failure, use this adapter's `query` or `transaction`. With `join: false`, only `tx` is in the transaction.
  *
  * Subscribers also run for a handler's transaction. If a transaction hook throws before the commit, that costs an attempt. An
  * error in `afterTransactionCommit` only goes to `onError`.
@@ -29,7 +29,10 @@ import { lentRunners, SharedTransactions } from './typeorm-shared.js';
  * of your own fails before the handler has run, the library cannot tell that from a refused login. It then repeats the attempt as
  * in an outage, and `status()` reports `stalled`.
  */
-export const fromTypeOrm = (dataSource: DataSource): DatabaseClient<EntityManager> => {
+export const fromTypeOrm = (
+  dataSource: DataSource,
+  { join = true }: { readonly join?: boolean } = {},
+): DatabaseClient<EntityManager> => {
   const withRunner = async <Result>(use: (runner: Runner, session: PgSession) => Promise<Result>): Promise<Result> => {
     // The pool exists only once the data source is initialized.
     listenForErrors((dataSource.driver as { readonly master?: Pool }).master);
@@ -58,7 +61,7 @@ export const fromTypeOrm = (dataSource: DataSource): DatabaseClient<EntityManage
       return tx.query(text, [...values]);
     },
     lend: (tx) => transactions.get(tx)?.lend() ?? lendForeign(tx),
-    createMiddleware: () => SharedTransactions.enable(dataSource).middleware,
+    ...(join && { createMiddleware: () => SharedTransactions.enable(dataSource).middleware }),
     abandon: async (tx, end) => {
       const own = transactions.get(tx);
       if (own) own.session.abandon(end);
@@ -160,11 +163,13 @@ class Transaction {
     const { runner, session } = this;
     const loan = new PgLoan(session);
     this.loan = loan;
+    const shared = SharedTransactions.find(this.dataSource);
     const isLibraryCall = (): boolean => libraryCall.getStore() === this;
     // A handler may end its nested transactions. If it tries to end the outermost one, `insteadIfOutermost` runs instead of the method.
     const guard =
       <Args extends unknown[]>(method: (...args: Args) => Promise<unknown>, insteadIfOutermost?: () => void) =>
       (...args: Args): Promise<unknown> => {
+        shared?.noteStatement();
         if (isLibraryCall()) return method.apply(runner, args);
         if (this.isClosed) return refuse();
         return insteadIfOutermost && runner.transactionDepth <= 1
@@ -187,9 +192,11 @@ class Transaction {
       rollbackTransaction: guard(runner.rollbackTransaction, noteHandlerRollback),
     });
     /* oxlint-enable typescript/unbound-method */
+    // This becomes the manager of the runner, which subscribers get.
+    const tx = this.dataSource.createEntityManager(runner);
+    shared?.nestTransactionsOf(tx);
     return {
-      // This becomes the manager of the runner, which subscribers get.
-      tx: this.dataSource.createEntityManager(runner),
+      tx,
       close: () => {
         this.isClosed = true;
         // A statement that has begun needs some microtasks to reach the connection.
