@@ -154,7 +154,7 @@ const machine = ((): string => {
 export const newLeaderName = (): string => `${machine} ${process.pid} ${randomUUID()}`;
 
 /** Whether the process of a relay has ended. False for a process on another machine. */
-export const hasEnded = (name: string): boolean => {
+const hasEnded = (name: string): boolean => {
   if (!name.startsWith(`${machine} `)) return false;
   const pid = Number(name.slice(machine.length).split(' ')[1]);
   if (!Number.isInteger(pid) || pid <= 0) return false;

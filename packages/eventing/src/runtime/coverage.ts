@@ -6,11 +6,11 @@
 import type { Problem } from '../core/ports.js';
 import { matchesTopic } from '../core/topics.js';
 import type { LogPage } from '../outbox/log.js';
-import { hasEnded } from '../outbox/relay-lease.js';
 import { heartbeatMs, isAlive, thisProcess } from '../postgres/instances.js';
 import type { Parameter } from '../postgres/sql.js';
 import { InProcessEventBus, type PatternsByConsumer } from '../transports/in-process/bus.js';
 import type { RuntimeContext } from './parts.js';
+import { reachesLessThan } from './precedence.js';
 
 interface OtherInstance {
   readonly id: string;
@@ -52,6 +52,8 @@ export class Coverage {
     private readonly context: Pick<RuntimeContext, 'log' | 'namespace'>,
     private readonly bus: InProcessEventBus,
     private readonly instanceId: () => string,
+    /** How many of the shop's built-in services run in this process. */
+    private readonly builtInServices: number,
   ) {}
 
   /** SQL: a text that changes whenever another instance starts, changes or ends. Reading it with each page saves a round trip. */
@@ -105,9 +107,9 @@ export class Coverage {
     const rows = await log.database.query<{ instance: string }>({
       name: 'read-other-instances',
       text: readOthers,
-      values: [namespace, this.instanceId(), thisProcess, JSON.stringify(awaited)],
+      values: [namespace, this.instanceId(), thisProcess, JSON.stringify(awaited), String(this.builtInServices)],
     });
-    this.others = rows.map(({ instance }) => JSON.parse(instance) as OtherInstance).filter(({ id }) => !hasEnded(id));
+    this.others = rows.map(({ instance }) => JSON.parse(instance) as OtherInstance);
     this.readAt = performance.now();
     this.readFor = undefined;
   }
@@ -139,9 +141,11 @@ const includes = (wide: string, narrow: string): boolean =>
 const isOther = (namespace: string, instanceId: string, process: string): string =>
   `namespace = ${namespace}::text and id <> ${instanceId}::text and (process, transport) <> (${process}::text, 'process')`;
 
+/** An embedded service that leaves its work to this shop is left out, so that it cannot stop the shop. It reports that itself. */
 const readOthers = `
   select json_build_object('id', id, 'service', service,
     'hasBroker', transport in ('postgres', 'rabbitmq') or (transport = 'own' and schedules -> '${key}' is null),
     'subscriptions', coalesce(schedules -> '${key}', '{}') || consumers)::text as instance
   from eventing.instances
-  where ${isOther('$1', '$2', '$3')} and (${isAlive} or id in (select json_array_elements_text($4::text::json)))`;
+  where ${isOther('$1', '$2', '$3')} and (${isAlive} or id in (select json_array_elements_text($4::text::json)))
+    and not ${reachesLessThan('$5::text::integer')}`;

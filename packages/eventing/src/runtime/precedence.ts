@@ -23,6 +23,11 @@ const key = 'status: reach';
 export const describeReach = (options: PrecedenceOptions | undefined): object =>
   options ? { [key]: { hasBroker: options.hasBroker, services: options.services.length } } : {};
 
+/** SQL: the instance has no broker, and its process has some of the built-in services, but fewer than an expression says. */
+export const reachesLessThan = (services: string): string =>
+  `coalesce(not (schedules -> '${key}' ->> 'hasBroker')::boolean
+     and (schedules -> '${key}' ->> 'services')::integer between 1 and ${services} - 1, false)`;
+
 /** Knows whether this instance must leave its work to a shop. Once it must, that holds until it restarts. */
 export class Precedence {
   problems: readonly Problem[] = [];
@@ -62,7 +67,7 @@ export class Precedence {
     // oxlint-disable-next-line typescript/no-unnecessary-condition -- another call can end during the query
     if (!shop || this.isYielding) return;
     const handOver = `delete from eventing.publishers where split_part(service, ' ', 1) = '${service}'`;
-    const message = `The database of ${service} belongs to a shop that has run with ${shop.ran}, so this instance leaves events and timers to that shop, and they wait while it is down. To read the shop's data, use readServices instead of startServices. To run one more replica, pass the shop's broker, settings and extensions. To hand the database over for good, stop the shop, run this in the database, and restart this application: ${handOver}`;
+    const message = `The database of ${service} belongs to a shop that has run with ${shop.ran}, so this instance leaves events and timers to that shop, and they wait while it is down. Handlers that only this application has get none of those events. To read the shop's data, use readServices instead of startServices. To run one more replica, pass the shop's broker, settings and extensions. To hand the database over for good, stop the shop, run this in the database, and restart this application: ${handOver}`;
     this.problems = [{ code: 'shop_database', message }];
     this.options.onYield(message);
   }

@@ -49,7 +49,7 @@ export class Reports {
     this.unrouted.add(type);
     const since = new Date(Date.parse(time) - republishMarginMs).toISOString();
     const advice = hasBroker
-      ? 'no queue. Start its subscriber, or list it in `subscribers`'
+      ? "no queue. Start its subscriber, or list it in `subscribers`. A subscriber with another database needs RabbitMQ, or broker: 'memory' if it runs in this process"
       : 'no handler in this process. Add one, or choose another `broker`';
     const command = adviseCommand(`republish --service ${this.service} --since ${since}`);
     this.report(

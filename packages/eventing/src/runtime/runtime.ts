@@ -269,7 +269,9 @@ const createWakeups = (options: RuntimeOptions, onWakeup: WakeupsOptions['onWake
 };
 
 const createCoverage = (options: RuntimeOptions, instanceId: () => string): Coverage | undefined =>
-  options.presence && options.bus instanceof InProcessEventBus ? new Coverage(options, options.bus, instanceId) : undefined;
+  options.presence && options.bus instanceof InProcessEventBus
+    ? new Coverage(options, options.bus, instanceId, options.precedence?.services.length ?? 0)
+    : undefined;
 
 const createRelay = (
   options: RuntimeOptions,

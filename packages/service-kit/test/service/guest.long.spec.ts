@@ -121,6 +121,13 @@ describe('An application that starts the order service beside a running shop', (
     ]);
   });
 
+  it('does not stop the shop with a handler that only it has', async () => {
+    const database = (await startShop()).get(order, Database);
+    await start([bareService('order', { handlers: { 'order.delivered': () => Promise.resolve() } })]);
+    const subject = await appendOrderEvent(database, 'order.delivered');
+    await paid.until((all) => all.includes(subject));
+  });
+
   it('leaves the events to a replica in which another service has one more handler', async () => {
     const database = (await start([order, bareService('payment')])).get(order, Database);
     await until(() => hasLeader(database));
