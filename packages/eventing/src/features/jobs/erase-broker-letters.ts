@@ -83,7 +83,7 @@ const eraseInQueue = async (model: ChannelModel, database: Queryable, owner: Con
   let kept = 0;
   for (let message = await next(); message; message = await next()) {
     const letter = message;
-    const event = readEnvelope(letter.content);
+    const event = identify(letter);
     if (event && matches(event, filter)) {
       await noteErased(database, owner.consumer, event);
       await channel.run((open) => Promise.resolve(open.ack(letter)));
@@ -99,14 +99,23 @@ const eraseInQueue = async (model: ChannelModel, database: Queryable, owner: Con
   return { deleted, matching: deleted };
 };
 
-const matches = (event: CloudEvent, { subject, extensions = [] }: Filter): boolean => {
+type Identity = Pick<CloudEvent, 'source' | 'id' | 'subject'>;
+
+/** A letter in a team's own format has only headers to say which event it is. */
+const identify = ({ content, properties: { headers = {} } }: GetMessage): Identity | undefined => {
+  const { 'x-ordermill-event-source': source = '', 'x-ordermill-event-id': id, 'x-ordermill-subject': subject } = headers;
+  const noted = id === undefined ? undefined : { source: String(source), id: String(id), subject: String(subject) };
+  return readEnvelope(content) ?? noted;
+};
+
+const matches = (event: Identity, { subject, extensions = [] }: Filter): boolean => {
   const own = new Set(Object.entries(extensionsOf(event)).map(([name, value]) => JSON.stringify({ [name]: value })));
   const hasExtensions = extensions.every((spellings) => spellings.some((json) => own.has(json)));
   return hasExtensions && (subject === undefined || subject === event.subject);
 };
 
 /** Keeps the console from reporting the event as lost, because sending it again would undo the erasure. */
-const noteErased = async (database: Queryable, consumer: string, { source, id }: CloudEvent): Promise<void> => {
+const noteErased = async (database: Queryable, consumer: string, { source, id }: Identity): Promise<void> => {
   await database.query({
     text: `with ended as (delete from eventing.retries where source = $2::text and id = $3::text and service = $1::text)
            insert into eventing.erased_events (consumer, event_id) values ($1::text, $4::text) on conflict do nothing`,

@@ -39,6 +39,16 @@ describe('erase with dead letters in RabbitMQ', () => {
     expect(await services.deadLetters('mail', 2)).to.have.members(['b rejected', 'c rejected']);
   });
 
+  it("finds a letter in a team's own format by its subject", async () => {
+    await withChannel(services.broker ?? '', async (channel) => {
+      channel.sendToQueue(queue(), Buffer.from('<mail/>'), {
+        headers: { 'x-ordermill-event-id': '1', 'x-ordermill-subject': 'xml' },
+      });
+      await channel.waitForConfirms();
+    });
+    expect(await services.open({ service: 'mail' }).erase({ subject: 'xml' })).to.deep.equal({ deleted: 1, remaining: 0 });
+  });
+
   it('rejects if it is not told of RabbitMQ', async () => {
     const erasing = services.open({ service: 'mail', broker: undefined }).erase({ subject: 'b' });
     expect(await erasing.catch(String)).to.match(/dead letters of mail in RabbitMQ were not erased.*AMQP_URL/);
