@@ -2,17 +2,17 @@ import { sql } from 'drizzle-orm';
 import type { Pool } from 'pg';
 import { type DatabaseClient, isReadOnly, type Loan, type Statement, TransactionRequiredError } from '../core/database-client.js';
 import {
-  committedByHandler,
+  commits,
   endSession,
   ended,
   ignore,
-  isCommit,
   lastStatement,
   mayBeginTransaction,
   refuse,
   spoilsOpenConnection,
   throwUncommitted,
   throwUnconnected,
+  withoutCommit,
 } from './failures.js';
 import { checkNestedIsolation } from './isolation.js';
 import { PgLoan } from './pg-loan.js';
@@ -289,8 +289,8 @@ const lendPostgresJs = (client: object, own: Transaction | undefined): Required<
         // Drizzle calls this in an async function, which rejects then.
         if (isClosed) throw ended();
         if (own?.lost) throw own.lost;
-        if (isCommit(args[0])) throw committedByHandler();
         mayBeRestarted ||= mayBeginTransaction(args[0]);
+        if (commits(args[0])) args[0] = withoutCommit(args[0]);
         return scope.unsafe(...args);
       },
       savepoint: (work) => {

@@ -1,6 +1,5 @@
 import { CommitRefused, noteConnectionState, sqlStateOf, TransactionRequiredError } from '../core/database-client.js';
 import { isError } from '../core/realms.js';
-import { PermanentError } from '../engine/failures.js';
 
 export const ignore = (): void => undefined;
 
@@ -25,14 +24,6 @@ export const endedByHandler = (cause?: unknown): Error =>
     ? new CommitRefused(`The handler has rolled back its transaction: ${cause.message}`, { cause })
     : new CommitRefused('The handler has ended its transaction. Return to commit it, and throw to roll it back.');
 
-/** A handler's COMMIT is refused, because it would commit the inbox record too, so that a later failure would not be retried. */
-export const isCommit = (sql: unknown): boolean => /^\s*(?:commit|end)\b|;\s*commit[\s;]*$/i.test(String(sql));
-
-export const committedByHandler = (): Error =>
-  new PermanentError(
-    'A handler cannot send COMMIT, because its transaction commits when it returns. Remove it, or use a savepoint',
-  );
-
 export const rolledBack = (): Error => new CommitRefused('The transaction was rolled back because a statement in it had failed');
 
 /**
@@ -43,6 +34,17 @@ export const lastStatement = 'savepoint eventing_commit';
 
 /** Whether SQL has one of the words that can begin a transaction. A false alarm only costs a statement. */
 export const mayBeginTransaction = (sql: unknown): boolean => /\b(begin|start|chain)\b/i.test(String(sql));
+
+const finalCommit = /^\s*(?:commit|end)(?:\s+(?:work|transaction))?[\s;]*$|(?<=;)\s*commit[\s;]*$/i;
+
+/** Whether SQL is a COMMIT, or ends with one. */
+export const commits = (sql: unknown): sql is string => typeof sql === 'string' && finalCommit.test(sql);
+
+/**
+ * A handler's COMMIT would commit its inbox record too, so that a later failure would not be retried. It becomes a statement that does
+ * nothing, and the transaction commits when the handler returns.
+ */
+export const withoutCommit = (sql: string): string => sql.replace(finalCommit, 'select');
 
 /** Explains why `lastStatement` has failed. */
 export const throwUncommitted = (error: unknown): never => {

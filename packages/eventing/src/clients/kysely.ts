@@ -9,15 +9,15 @@ import {
 } from '../core/database-client.js';
 import { isError } from '../core/realms.js';
 import {
-  committedByHandler,
+  commits,
   ended,
   ignore,
-  isCommit,
   lastStatement,
   mayBeginTransaction,
   refuse,
   spoilsConnection,
   throwUncommitted,
+  withoutCommit,
 } from './failures.js';
 
 interface Executor {
@@ -151,9 +151,9 @@ const lend = <Tx extends Executor>(tx: Tx): Loan<Tx> => {
         if (typeof member !== 'function') return member;
         return (...args: unknown[]): unknown => {
           if (ending.has(tx)) return refuse();
-          const text = (args[0] as Partial<CompiledQuery> | undefined)?.sql;
-          if (isCommit(text)) return refuse(committedByHandler());
-          mayBeRestarted ||= mayBeginTransaction(text);
+          const query = args[0] as Partial<CompiledQuery> | undefined;
+          mayBeRestarted ||= mayBeginTransaction(query?.sql);
+          if (commits(query?.sql)) args[0] = { ...query, sql: withoutCommit(query.sql) };
           return member.apply(connection, args);
         };
       },

@@ -1,6 +1,6 @@
 import type { Client } from 'pg';
 import type { Loan } from '../core/database-client.js';
-import { committedByHandler, ended, endedByHandler, ignore, isCommit, refuse } from './failures.js';
+import { commits, ended, endedByHandler, ignore, refuse, withoutCommit } from './failures.js';
 import type { PgSession } from './pg-session.js';
 
 type Callback = (error: Error) => void;
@@ -41,9 +41,8 @@ export class PgLoan<Tx extends object = Client> implements Loan<Tx>, ProxyHandle
     const { client, isRolledBack } = this.session;
     // After a handler's own ROLLBACK, each statement would commit by itself.
     if (this.isClosed || isRolledBack) return refuseQuery(args, client);
-    if (isCommit(textOf(args[0]))) return refuseQuery(args, client, committedByHandler);
     if (isSubmittable(args[0])) (this.submitted ??= []).push(args[0]);
-    return client.query(...(args as [string]));
+    return client.query(...(args.map(keepOpen) as [string]));
   };
 
   close(): void {
@@ -73,8 +72,12 @@ export class PgLoan<Tx extends object = Client> implements Loan<Tx>, ProxyHandle
 const isSubmittable = (config: unknown): config is Submittable =>
   typeof config === 'object' && config !== null && 'submit' in config && typeof config.submit === 'function';
 
-const textOf = (config: unknown): unknown =>
-  typeof config === 'string' ? config : (config as { readonly text?: unknown } | undefined)?.text;
+/** `pg` takes a statement as text, or as an object with `text`. */
+const keepOpen = (argument: unknown): unknown => {
+  if (commits(argument)) return withoutCommit(argument);
+  const text = (argument as { readonly text?: unknown } | null | undefined)?.text;
+  return commits(text) && !isSubmittable(argument) ? { ...(argument as object), text: withoutCommit(text) } : argument;
+};
 
 /** Passes the error to the caller's callback if there is one, and otherwise returns a rejected promise. */
 const failCall = (error: Error, callback: unknown): Promise<never> | undefined => {
@@ -85,12 +88,12 @@ const failCall = (error: Error, callback: unknown): Promise<never> | undefined =
 
 const refuseEnd = (callback?: unknown): unknown => failCall(endedByHandler(), callback);
 
-const refuseQuery = ([config, ...rest]: unknown[], client: Client, createError: () => Error = ended): unknown => {
+const refuseQuery = ([config, ...rest]: unknown[], client: Client): unknown => {
   const callback = rest.find((argument): argument is Callback => typeof argument === 'function');
-  if (!isSubmittable(config)) return failCall(createError(), callback ?? (config as Partial<Submittable> | undefined)?.callback);
+  if (!isSubmittable(config)) return failCall(ended(), callback ?? (config as Partial<Submittable> | undefined)?.callback);
   if (callback) config.callback ??= callback;
   config.on?.('error', ignore);
-  process.nextTick(() => config.handleError(createError(), client.connection));
+  process.nextTick(() => config.handleError(ended(), client.connection));
   return config;
 };
 

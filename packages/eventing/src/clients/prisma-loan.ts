@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Loan } from '../core/database-client.js';
-import { committedByHandler, ended, ignore, isCommit, mayBeginTransaction, refuse } from './failures.js';
+import { commits, ended, ignore, mayBeginTransaction, refuse } from './failures.js';
 import { checkNestedIsolation } from './isolation.js';
 import { beginIn, observeRequests, type PrismaRequest, type PrismaTransaction, transactionOf } from './prisma-internals.js';
 
@@ -93,8 +93,9 @@ export const lendTransaction = <Tx extends Executor>(tx: Tx, onError: (error: un
   const guardMethod =
     (method: Method, self: unknown): Method =>
     (...args) => {
-      const text = rawSqlOf(args[0]);
-      if (isCommit(text)) return refuse(committedByHandler());
+      const text = String(rawSqlOf(args[0]));
+      // See `withoutCommit`. Prisma takes only one statement at a time, so nothing else is left to run.
+      if (commits(text)) return Promise.resolve(0);
       mayBeRestarted ||= mayBeginTransaction(text);
       const result = calls.run({ transaction, isOperation: isInOperation(), onError }, () => method.apply(self, args));
       return isOperation(result) ? guardOperation(result) : result;

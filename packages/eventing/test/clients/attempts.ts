@@ -215,13 +215,13 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   }, /has ended its transaction/),
   'counts a ROLLBACK after which the handler commits another transaction': counts(async (service, tx) => {
     await service.run(tx, 'rollback and chain');
-    // The comment hides it from the check of the text.
-    await service.run(tx, '/* own */ commit');
+    await service.run(tx, 'commit');
   }, /has ended its transaction/),
-  "refuses a handler's own COMMIT, which would keep half of its work": counts(async (service, tx) => {
+  'counts a failure after a helper has sent BEGIN and COMMIT, and keeps none of the work': counts(async (service, tx) => {
     await service.run(tx, 'begin');
     await service.run(tx, 'COMMIT');
-  }, /cannot send COMMIT/),
+    throw new Error('the second half failed');
+  }, /the second half failed/),
   'does not count an error before BEGIN, which a refused login would cause too': async ({
     eventing,
     service,
