@@ -5,7 +5,7 @@ import type { Subscription } from './subscription.js';
 
 /**
  * Keeps retention from deleting lost events before an operator has resent them. Their positions are stored in the publisher's database, in
- * a row `PUBLISHER keeps for CONSUMER` of eventing.consumer_accounts. The row expires when the consumer's inbox could not judge them any more.
+ * a row `PUBLISHER keeps for CONSUMER` of eventing.consumer_accounts. If no console writes the row again, it expires with the inbox's retention.
  */
 export class KeptEvents {
   /** The positions that each row had when it was last written. */
@@ -16,15 +16,15 @@ export class KeptEvents {
     const lost = entries.filter((entry) => entry.publisher === publisher.service && isLost(entry));
     const positions = JSON.stringify(lost.map(({ position }) => position));
     if (this.written.get(name) === positions) return;
-    if (await mayWriteAccounts(publisher))
-      await publisher.query({
-        text: `insert into eventing.consumer_accounts (consumer, revision, account)
+    if (!(await mayWriteAccounts(publisher))) return;
+    await publisher.query({
+      text: `insert into eventing.consumer_accounts (consumer, revision, account)
                select $1, gen_random_uuid(),
                  json_build_object('positions', $2::text::json, 'until', now() + least($3::float8, 1e12) * interval '1 ms')
                where $2::text <> '[]' or exists (select from eventing.consumer_accounts where consumer = $1)
                on conflict (consumer) do update set revision = excluded.revision, account = excluded.account`,
-        values: [name, positions, inboxMs],
-      });
+      values: [name, positions, inboxMs],
+    });
     this.written.set(name, positions);
   }
 }

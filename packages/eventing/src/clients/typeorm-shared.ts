@@ -5,7 +5,7 @@ import { ignore } from './failures.js';
 
 /** A handler, or the work of one transaction. */
 interface Scope {
-  /** It stays set after the transaction has ended, so that a write that was not awaited fails instead of committing by itself. */
+  /** It stays set after the transaction has ended, so that a late write of a failed handler is refused instead of committing by itself. */
   manager: EntityManager | undefined;
   readonly signal: AbortSignal | undefined;
   hasSucceeded: boolean;
@@ -62,7 +62,7 @@ export class SharedTransactions {
     return this.scope?.manager;
   }
 
-  /** Of the handler that is running. */
+  /** The abort signal of the handler that is running. */
   get signal(): AbortSignal | undefined {
     return this.scope?.signal;
   }

@@ -17,7 +17,7 @@ export interface SlowdownOptions {
 interface FailingType {
   failures: number;
   lastError: string;
-  /** New events take turns apart from retries, so that a few events that always fail do not delay the healthy events of their type. */
+  /** New events and retries have separate turns, so that a few events that always fail do not delay the healthy events of their type. */
   readonly turns: Record<'newEvents' | 'retries', Turns>;
 }
 
@@ -32,7 +32,7 @@ const pauseMs = { first: 100, longest: 10_000 };
 /** Postponed events are due this far apart, so that a large backlog does not keep the consumer busy with postponing it again. */
 const spacingMs = 5;
 export const maxSlowedDownMs = 300_000;
-/** Another instance may handle the remaining events, so a type is forgotten after a quiet time that covers the last default retry delay. */
+/** Another instance may handle the remaining events, so a type is forgotten after a quiet time that is longer than the last default retry delay. */
 const quietMs = 90_000;
 
 /**

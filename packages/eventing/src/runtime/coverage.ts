@@ -46,7 +46,7 @@ export class Coverage {
   private readonly heldTypes = new Set<string>();
   /** These two times are by the clock of `performance.now()`. */
   private readAt = Infinity;
-  private trustsSilenceAt = 0;
+  private outageGraceEndsAt = 0;
 
   constructor(
     private readonly context: Pick<RuntimeContext, 'log' | 'namespace'>,
@@ -56,7 +56,7 @@ export class Coverage {
     private readonly builtInServices: number,
   ) {}
 
-  /** SQL: a text that changes whenever another instance starts, changes or ends. Reading it with each page saves a round trip. */
+  /** SQL: a text that changes whenever another instance starts, writes its row or ends. Reading it with each page saves a round trip. */
   readonly revision = (parameter: Parameter): string =>
     `(select coalesce(string_agg(xmin::text, ' '), '') from eventing.instances where ${isAlive} and ${isOther(
       parameter(this.context.namespace),
@@ -64,7 +64,7 @@ export class Coverage {
       parameter(thisProcess),
     )})`;
 
-  /** Whether the other instances are the same as when they were last read. */
+  /** Whether the other instances are the same as when they were last read. `page.beside` is the value of `revision`. */
   isCurrent(page: LogPage | undefined): boolean {
     return page !== undefined && page.beside === this.readFor;
   }
@@ -81,17 +81,17 @@ export class Coverage {
     if (missing.length === 0) return true;
     for (const { event } of page?.entries ?? [])
       if (missing.some(({ pattern }) => matchesTopic(pattern, event.type))) this.heldTypes.add(event.type);
-    return this.listNeeded(own).length === 0;
+    return this.listBlocking(own).length === 0;
   }
 
-  /** As of the last `refresh`. It is no problem if another instance can relay. */
+  /** As of the last `refresh`. Reports nothing if another instance can relay. */
   problems(): readonly Problem[] {
     const { service } = this.context.log;
     const own = this.bus.listSubscriptions();
-    const missing = this.listNeeded(own);
+    const missing = this.listBlocking(own);
     const canRelay = (other: OtherInstance): boolean =>
       other.hasBroker ||
-      (this.listNeeded(other.subscriptions).length === 0 && listMissing(own, other.subscriptions).length === 0);
+      (this.listBlocking(other.subscriptions).length === 0 && listMissing(own, other.subscriptions).length === 0);
     if (missing.length === 0 || this.others.some((other) => other.service === service && canRelay(other))) return [];
     const names = [...new Set(missing.map(({ consumer, pattern }) => `${pattern} in ${consumer}`))].slice(0, maxNamed);
     const message = `The events of ${service} wait in its log, because its queues are in memory and none of its processes has all handlers. This process lacks: ${names.join(', ')}. Finish the deploy, or set broker: 'postgres' in all processes. A shop needs AMQP_URL instead.`;
@@ -101,9 +101,9 @@ export class Coverage {
   async refresh(): Promise<void> {
     const { log, namespace } = this.context;
     // After an outage every instance looks ended, so those that were live get the time to write another heartbeat.
-    if (performance.now() - this.readAt > outageMs && this.listNeeded(this.bus.listSubscriptions()).length > 0)
-      this.trustsSilenceAt = performance.now() + 2 * heartbeatMs;
-    const awaited = performance.now() < this.trustsSilenceAt ? this.others.map(({ id }) => id) : [];
+    if (performance.now() - this.readAt > outageMs && this.listBlocking(this.bus.listSubscriptions()).length > 0)
+      this.outageGraceEndsAt = performance.now() + 2 * heartbeatMs;
+    const awaited = performance.now() < this.outageGraceEndsAt ? this.others.map(({ id }) => id) : [];
     const rows = await log.database.query<{ instance: string }>({
       name: 'read-other-instances',
       text: readOthers,
@@ -118,7 +118,7 @@ export class Coverage {
    * The subscriptions of other instances that are missing in `present`. Those of another service count only if an event has matched
    * them, so that unrelated services can share a database.
    */
-  private listNeeded(present: PatternsByConsumer): readonly Subscription[] {
+  private listBlocking(present: PatternsByConsumer): readonly Subscription[] {
     const isHeld = ({ pattern }: Subscription): boolean => [...this.heldTypes].some((type) => matchesTopic(pattern, type));
     return this.others.flatMap(({ service, subscriptions }) => {
       const missing = listMissing(subscriptions, present);
@@ -141,7 +141,7 @@ const includes = (wide: string, narrow: string): boolean =>
 const isOther = (namespace: string, instanceId: string, process: string): string =>
   `namespace = ${namespace}::text and id <> ${instanceId}::text and (process, transport) <> (${process}::text, 'process')`;
 
-/** An embedded service that leaves its work to this shop is left out, so that it cannot stop the shop. It reports that itself. */
+/** An embedded service that leaves its work to this shop is left out, so that it cannot stop the shop. Its own error names the remedy. */
 const readOthers = `
   select json_build_object('id', id, 'service', service,
     'hasBroker', transport in ('postgres', 'rabbitmq') or (transport = 'own' and schedules -> '${key}' is null),

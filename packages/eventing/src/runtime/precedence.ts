@@ -17,13 +17,13 @@ export interface PrecedenceOptions {
   readonly onYield: (message: string) => void;
 }
 
-/** In the JSON column `schedules` of eventing.instances. Instances of 0.11.0 have only this to tell how a shop runs. */
+/** An instance's reach is where its events go. It is in the JSON column `schedules` of eventing.instances, where 0.11.0 reads and writes it too. */
 const key = 'status: reach';
 
 export const describeReach = (options: PrecedenceOptions | undefined): object =>
   options ? { [key]: { hasBroker: options.hasBroker, services: options.services.length } } : {};
 
-/** SQL: the instance has no broker, and its process has some of the built-in services, but fewer than an expression says. */
+/** SQL: the instance has no broker, and its process has some of the built-in services, but fewer than the SQL expression `services`. */
 export const reachesLessThan = (services: string): string =>
   `coalesce(not (schedules -> '${key}' ->> 'hasBroker')::boolean
      and (schedules -> '${key}' ->> 'services')::integer between 1 and ${services} - 1, false)`;
@@ -59,7 +59,7 @@ export class Precedence {
   async refresh(): Promise<void> {
     if (!this.options?.isEmbedded || this.options.hasBroker || this.isYielding) return;
     const { database, service } = this.context.log;
-    const [shop] = await database.query<{ ran: string }>({
+    const [shop] = await database.query<{ ranWith: string }>({
       name: 'find-shop',
       text: findShop,
       values: [service, JSON.stringify(this.options.services)],
@@ -67,14 +67,14 @@ export class Precedence {
     // oxlint-disable-next-line typescript/no-unnecessary-condition -- another call can end during the query
     if (!shop || this.isYielding) return;
     const handOver = `delete from eventing.publishers where split_part(service, ' ', 1) = '${service}'`;
-    const message = `The database of ${service} belongs to a shop that has run with ${shop.ran}, so this instance leaves events and timers to that shop, and they wait while it is down. Handlers that only this application has get none of those events. To read the shop's data, use readServices instead of startServices. To run one more replica, pass the shop's broker, settings and extensions. To hand the database over for good, stop the shop, run this in the database, and restart this application: ${handOver}`;
+    const message = `The database of ${service} belongs to a shop that has run with ${shop.ranWith}, so this instance leaves events and timers to that shop, and they wait while it is down. Handlers that only this application has get none of those events. To read the shop's data, use readServices instead of startServices. To run one more replica, pass the shop's broker, settings and extensions. To hand the database over for good, stop the shop, run this in the database, and restart this application: ${handOver}`;
     this.problems = [{ code: 'shop_database', message }];
     this.options.onYield(message);
   }
 }
 
 const findShop = `
-  select 'a broker' as ran from eventing.publishers where service = $1::text and transport = 'rabbitmq'
+  select 'a broker' as "ranWith" from eventing.publishers where service = $1::text and transport = 'rabbitmq'
   union all
   select 'the service ' || split_part(service, ' ', 3) from eventing.publishers
   where starts_with(service, $1::text || ' with ')

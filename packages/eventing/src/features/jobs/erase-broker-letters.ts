@@ -61,7 +61,7 @@ export async function* eraseBrokerLetters(database: Queryable, filter: Filter, b
 const connectToAny = async ([url = '', ...others]: readonly string[], tls: BrokerAccess['tls']): Promise<ChannelModel> => {
   try {
     const model = await connectToBroker(url, { name: 'eventing erase', tls });
-    // The pending call rejects too.
+    // A failure of the connection also rejects the call that is pending, so the event needs no handling.
     return model.on('error', () => undefined);
   } catch (error) {
     if (others.length === 0) throw error;
@@ -74,8 +74,9 @@ const eraseInQueue = async (model: ChannelModel, database: Queryable, owner: Con
   const channel = new RenewableChannel(model);
   const count = async (): Promise<number> => (await channel.run((open) => open.checkQueue(queue))).messageCount;
   const next = (): Promise<GetMessage | false> => channel.run((open) => open.get(queue));
+  // This rejects if the queue is missing, which the next step would otherwise create.
   await count();
-  // Reading counts as a delivery. RabbitMQ refuses this declaration if the queue has a lower limit, at which it would delete letters.
+  // Reading counts as a delivery. RabbitMQ refuses this declaration if the queue has a lower delivery limit, at which it would delete letters.
   await channel.run((open) => open.assertQueue(queue, { arguments: deadLetterArguments }));
   // Consoles take the same lock. It ends with the connection.
   await channel.run((open) => open.assertQueue(`${queue}.operator`, { exclusive: true, durable: false }));
@@ -128,7 +129,9 @@ const readConsumers = `
   select json_build_object('consumer', consumer, 'namespace', namespace, 'hasLetters', exists (
     select from eventing.retries letter
     where service = consumers.consumer and kind = 'dead letter'
-      and not exists (select from eventing.operations where event_id = letter.id and action = 'discard')))::text as row
+      and not exists (
+        select from eventing.operations
+        where event_id = letter.id and action = 'discard' and regexp_replace(letter_id, '[.][^.]+$', '') = letter.service)))::text as row
   from eventing.consumers
   where service = $1::text and patterns <> '[]'
     and not exists (select from eventing.queues where consumer = consumers.consumer and not has_broker)
