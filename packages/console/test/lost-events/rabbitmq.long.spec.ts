@@ -636,9 +636,10 @@ describe('The check for lost events on RabbitMQ', () => {
     expect(await system.findLost()).to.deep.equal(['a']);
   });
 
-  it('finds a lost event that has the id of a discarded one', async () => {
+  it('finds a lost event that has the id of a discarded one, once the consumer would handle that id again', async () => {
     await makeDeadLetter();
     await system.ops.call('POST', '/dead-letters/discard', { service: 'mail' });
+    await system.pools.mail.query('delete from eventing.inbox');
     await system.lose('a');
     expect(await system.findLost()).to.deep.equal(['a']);
   });
