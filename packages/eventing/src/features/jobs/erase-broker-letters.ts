@@ -21,8 +21,6 @@ export interface BrokerAccess extends Pick<ConnectOptions, 'tls'> {
 interface Consumer {
   readonly consumer: string;
   readonly namespace: string;
-  /** Whether it has recorded dead letters in RabbitMQ that were neither handled nor discarded. */
-  readonly hasLetters: boolean;
 }
 
 const milliseconds = { return: 15_000, poll: 25 };
@@ -30,17 +28,15 @@ const none: Step = { deleted: 0, matching: 0 };
 
 /** Rejects if a consumer is known to have dead letters that cannot be read, because they may hold the data. */
 export async function* eraseBrokerLetters(database: Queryable, filter: Filter, broker: BrokerAccess): AsyncGenerator<Step> {
-  const rows = await database.query<{ row: string }>({ text: readConsumers, values: [filter.service] });
-  const consumers = rows.map(({ row }) => JSON.parse(row) as Consumer);
-  const giveUp = ({ consumer, hasLetters }: Consumer, remedy: string, cause?: unknown): Step => {
-    if (!hasLetters) return none;
-    throw new Error(`The dead letters of ${consumer} in RabbitMQ were not erased. Discard them in the console, or ${remedy}.`, {
-      cause,
-    });
+  const consumers = await database.query<Consumer>({ text: readConsumers, values: [filter.service] });
+  const rejectIfAnyLetters = async ({ consumer }: Consumer, remedy: string, cause?: unknown): Promise<Step> => {
+    if ((await database.query({ text: findRecordedLetter, values: [consumer] })).length === 0) return none;
+    const message = `The dead letters of ${consumer} in RabbitMQ were not erased. Discard them in the console, or ${remedy}.`;
+    throw new Error(message, { cause });
   };
   const { urls, tls } = broker;
   if (!urls || consumers.length === 0) {
-    for (const consumer of consumers) giveUp(consumer, 'pass its URL as broker or AMQP_URL');
+    for (const consumer of consumers) await rejectIfAnyLetters(consumer, 'pass its URL as broker or AMQP_URL');
     return;
   }
   const model = await connectToAny(urls, tls);
@@ -51,7 +47,11 @@ export async function* eraseBrokerLetters(database: Queryable, filter: Filter, b
         // A console is reading the queue and hides its letters, so the caller must come again.
         if (hasReplyCode(error, replyCodes.resourceLocked)) return { deleted: 0, matching: 1 };
         if (!isRefusal(error)) throw error;
-        return giveUp(consumer, 'let this account configure their queue, which must have the arguments in the manual', error);
+        return rejectIfAnyLetters(
+          consumer,
+          'let this account configure their queue, which must have the arguments in the manual',
+          error,
+        );
       });
   } finally {
     await Promise.allSettled([model.close()]);
@@ -126,13 +126,15 @@ const noteErased = async (database: Queryable, consumer: string, { source, id }:
 
 /** The service's consumers whose queue is in RabbitMQ. */
 const readConsumers = `
-  select json_build_object('consumer', consumer, 'namespace', namespace, 'hasLetters', exists (
-    select from eventing.retries letter
-    where service = consumers.consumer and kind = 'dead letter'
-      and not exists (
-        select from eventing.operations
-        where event_id = letter.id and action = 'discard' and regexp_replace(letter_id, '[.][^.]+$', '') = letter.service)))::text as row
-  from eventing.consumers
+  select consumer, namespace from eventing.consumers
   where service = $1::text and patterns <> '[]'
     and not exists (select from eventing.queues where consumer = consumers.consumer and not has_broker)
   order by consumer`;
+
+/** A dead letter in RabbitMQ that was neither handled nor discarded. The id of a letter begins with the name of its consumer. */
+const findRecordedLetter = `
+  select 1 as found from eventing.retries letter
+  where service = $1::text and kind = 'dead letter' and not exists (
+    select from eventing.operations
+    where event_id = letter.id and action = 'discard' and regexp_replace(letter_id, '[.][^.]+$', '') = $1::text)
+  limit 1`;
