@@ -129,7 +129,7 @@ describe('advance', () => {
     expect(refusals.map(String)).to.deep.equal([
       'Error: Call start() before advance()',
       'Error: advance() waits for all handlers, so a handler cannot call it',
-      "Error: advance() cannot move the time of RabbitMQ: in tests, leave out `broker` or set it to 'postgres'",
+      "Error: advance() cannot move the time of RabbitMQ: in tests, leave out `broker` or set it to 'memory'",
       'Error: advance() is for tests, and is refused with NODE_ENV=production',
     ]);
     expect(hoursAhead(shop.now())).to.equal(0);
