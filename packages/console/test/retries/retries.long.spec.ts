@@ -45,8 +45,12 @@ describe('Waiting retries', () => {
       await team.inTransaction((tx) => eventing.publish(tx, event));
     }
   };
+  /** On RabbitMQ, the list reads the errors after the rows, so it can show the second error with the first delivery. */
   const untilWaiting = (count: number): Promise<readonly RetryResponse[]> =>
-    ops.list<RetryResponse>('/retries', (all) => all.filter(({ error }) => error?.includes('attempt 2')).length === count);
+    ops.list<RetryResponse>(
+      '/retries',
+      (all) => all.filter(({ error, deliveries }) => deliveries === 2 && error?.includes('attempt 2')).length === count,
+    );
   const readWarnings = async (): Promise<readonly SystemProblem[]> =>
     (await ops.list<SystemProblem>('/problems')).filter(({ code }) => code === 'handlers_failing');
   /** Each row is written again, so the rows of the subject `newest` go last. */
