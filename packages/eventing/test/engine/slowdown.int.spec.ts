@@ -26,12 +26,13 @@ describe('an event type whose handler keeps failing', () => {
       await shop.pause();
       const isSlowedDown = `postponed like '%isSlowedDown%' and error is null`;
       await until(async () => (await countOf(services, 'jobs where claim is not null')) === 0);
-      await services.pool.query(`update eventing.jobs set due = now() + interval '1 minute' where ${isSlowedDown}`);
+      await services.pool.query(`update eventing.jobs set due = now() + interval '4 minutes' where ${isSlowedDown}`);
       const [counts] = await countQueues(services.database, ['shop']);
       expect(counts?.waiting).to.be.at.least(
         await countOf(services, `jobs where ${isSlowedDown} and due > now() + interval '30 seconds'`),
       );
-      expect(counts?.postponed).to.equal(0);
+      // An event that the pause has caught between two attempts counts as postponed for a moment.
+      await until(async () => (await countQueues(services.database, ['shop']))[0]?.postponed === 0);
 
       isBroken = false;
       await services.pool.query(`update eventing.jobs set due = now() + interval '300 ms' where ${isSlowedDown}`);
