@@ -277,7 +277,7 @@ const prepareAction = async (
   }
 };
 
-/** The event of a letter as the consumer's inbox knows it. Undefined for a message that is no event. */
+/** The event of a letter as the consumer's inbox knows it. Undefined if the message is not an event. */
 const identifyEvent = ({ body, source, eventId: id }: DeadLetter): DiscardedEvent | undefined => {
   const event = readEnvelope(body);
   return source && id ? { ...event, source, id } : event;
