@@ -56,52 +56,13 @@ const sources = async (): Promise<readonly string[]> => {
   return files;
 };
 
-/** Named by the messages, alerts, dashboard and chart values of releases that people still run. A guide that moved leaves a short page here. */
-const releasedAddresses = [
-  'docs/upgrading.md',
-  'docs/upgrading.md#a-shop-that-080-left-half-started',
-  'docs/upgrading/changes-from-the-first-release.md',
-  'docs/upgrading/from-0.8.md#a-shop-that-080-left-half-started',
-  'docs/guides/card-payments.md#disputes',
-  'docs/guides/card-payments.md#stopped-refunds',
-  'docs/guides/change-a-queue.md',
-  'docs/guides/dead-letters.md#held-subjects',
-  'docs/guides/monitor-a-system.md#pause-a-consumer',
-  'docs/guides/monitor-a-system.md#schedules-and-timers',
-  'docs/guides/monitor-a-system.md#start-a-timer-again',
-  'docs/guides/run-on-kubernetes.md',
-  'docs/guides/sign-in.md',
-  'docs/guides/webhooks.md',
-  'docs/guides/extending/add-a-payment-provider.md#payments-that-take-days',
-  'docs/guides/extending/add-your-own-service.md#rename-a-service',
-  'docs/guides/operating/change-a-queue.md',
-  'docs/guides/operating/dead-letters.md#held-subjects',
-  'docs/guides/operating/lost-events.md',
-  'docs/guides/operating/monitor-a-system.md#pause-a-consumer',
-  'docs/guides/operating/monitor-a-system.md#schedules-and-timers',
-  'docs/guides/operating/monitor-a-system.md#start-a-timer-again',
-  'docs/guides/shop/card-payments.md#a-transfer-on-the-wrong-order',
-  'docs/guides/shop/card-payments.md#disputes',
-  'docs/guides/shop/refunds.md#disputes',
-  'docs/guides/shop/refunds.md#payments-that-do-not-balance',
-  'docs/guides/shop/refunds.md#stopped-refunds',
-  'docs/guides/shop/run-on-kubernetes.md',
-  'docs/guides/shop/sign-in.md',
-  'docs/guides/shop/webhooks.md',
-  'docs/reference/tables-and-headers.md',
-  'docs/scale.md#replicas',
-];
-
-/** A page directly in one of these folders only points to its new address. */
-const hasMoved = (address: string): boolean => ['docs/guides', 'docs/upgrading'].includes(dirname(address));
-
 describe('The documentation', () => {
   it('has only valid links', async () => {
     const broken: string[] = [];
     for (const page of await pages()) {
       for (const [, link = ''] of (await read(page)).matchAll(/\]\((?!https?:)([^)\s]+)\)/g)) {
         const address = link.startsWith('#') ? page + link : join(dirname(page), link);
-        if (!(await exists(address)) || (address.includes('.md') && hasMoved(address))) broken.push(`${page}: ${link}`);
+        if (!(await exists(address))) broken.push(`${page}: ${link}`);
       }
     }
     expect(broken).to.deep.equal([]);
@@ -111,22 +72,17 @@ describe('The documentation', () => {
     const broken: string[] = [];
     for (const file of await sources()) {
       for (const [address] of (await read(file)).matchAll(/\b(?:docs|tools\/releases)\/[\w./-]+\.md(#[\w-]+)?/g)) {
-        if (!(await exists(address)) || hasMoved(address)) broken.push(`${file}: ${address}`);
+        if (!(await exists(address))) broken.push(`${file}: ${address}`);
       }
     }
     expect(broken).to.deep.equal([]);
-  });
-
-  it('keeps the addresses that earlier releases print', async () => {
-    for (const address of releasedAddresses) expect(await exists(address), address).to.equal(true);
   });
 
   it('links every page from the index, and every decision from the architecture', async () => {
     const [index, architecture] = await Promise.all([read('docs/README.md'), read('docs/architecture.md')]);
     const isLinked = (page: string): boolean =>
       (page.startsWith('docs/adr/') ? architecture : index).includes(`](${page.slice('docs/'.length)}`);
-    const unlisted = new Set(['docs/README.md', ...releasedAddresses.filter(hasMoved).map((address) => address.split('#')[0])]);
-    const manual = (await pages()).filter((page) => page.startsWith('docs/') && !unlisted.has(page));
+    const manual = (await pages()).filter((page) => page.startsWith('docs/') && page !== 'docs/README.md');
     expect(manual.filter((page) => !isLinked(page))).to.deep.equal([]);
   });
 
