@@ -167,7 +167,7 @@ const packages = [
       path: anyWorkspace,
       pathNot: [
         own,
-        `${anyWorkspace}[^/]+/src/(?:testing/|event-sourcing/)?index\\.ts$`,
+        `${anyWorkspace}[^/]+/src/(?:testing/|event-sourcing/|eventing/)?index\\.ts$`,
         '^packages/eventing/src/event-sourcing/internal\\.ts$',
         '^packages/contracts/src/library/index\\.ts$',
         '^packages/console/src/(?:cli/index|internal)\\.ts$',
@@ -232,11 +232,11 @@ const eventing = [
       'Only the database adapters and the entry for event-sourced services may import database clients, including their types. Only tracing.ts and its loader import OpenTelemetry, which is optional.',
     from: {
       path: '^packages/eventing/src/',
-      pathNot: '^packages/eventing/src/(?:event-sourcing/|testing/|clients/|(?:cli|core/tracing|core/opentelemetry)\\.c?ts$)',
+      pathNot: '^packages/eventing/src/(?:event-sourcing/|clients/|(?:cli|core/tracing|core/opentelemetry)\\.c?ts$)',
     },
     to: {
       path: ['(?:^|/)node_modules/', '^packages/eventing/'],
-      pathNot: [npm('amqplib', '@types/amqplib', 'croner'), '^packages/eventing/src/(?!event-sourcing/|testing/)'],
+      pathNot: [npm('amqplib', '@types/amqplib', 'croner'), '^packages/eventing/src/(?!event-sourcing/)'],
     },
   },
 ];

@@ -106,7 +106,7 @@ export const ${name}Routes = (_get: Resolve) => mount({}, {});
 export const ${name}Subscriptions = (_get: Resolve): Subscriptions<'${name}'> => ({});
 `,
   [`${name}-core/test/module/${name}-module.int.spec.ts`]: `import { InProcessEventBus } from '@ordermill/eventing/event-sourcing';
-import { InMemoryDeadLetterStore, testServerUrl } from '@ordermill/eventing/testing';
+import { InMemoryDeadLetterStore, testServerUrl } from '@ordermill/testbed/eventing';
 import { createLogger, createService } from '@ordermill/service-kit';
 import { expect } from 'chai';
 import { ${name}Module } from '../../src/index.js';

@@ -70,7 +70,7 @@ export const probes = [
     'packages/order-core/src/adapters/probe-cycle.ts': (self) => importing(`./${self}.js`),
   }),
   probe('no-orphans', 'eventing/src', []),
-  probe('production-does-not-import-tests', 'order-core/src/adapters', ['@ordermill/eventing/testing']),
+  probe('production-does-not-import-tests', 'order-core/src/adapters', ['@ordermill/testbed/eventing']),
   probe('production-does-not-import-tests', 'order-core/src', ['../test/probe.js'], {
     'packages/order-core/test/probe.ts': 'export {};\n',
   }),
@@ -106,7 +106,7 @@ export const allowed = [
   probe(undefined, 'console/src', ['@ordermill/http-kit', '@ordermill/eventing/internal', '@ordermill/kernel', 'amqplib', 'pg']),
   probe(undefined, 'http-kit/src', ['@ordermill/contracts/library']),
   probe(undefined, 'portal/src', ['react', '@ordermill/kernel', './app.js']),
-  probe(undefined, '../tools/chaos/src', ['@ordermill/testbed', '@ordermill/eventing/testing', 'node:fs']),
+  probe(undefined, '../tools/chaos/src', ['@ordermill/testbed', '@ordermill/testbed/eventing', 'node:fs']),
   probe(undefined, 'standalone/src', ['@ordermill/gateway', '@ordermill/order-core', 'node:fs']),
 ];
 

@@ -1,4 +1,4 @@
-import { createEmptyDatabase } from '@ordermill/eventing/testing';
+import { createEmptyDatabase } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import sinon from 'sinon';
 import { ServiceDatabase } from '../src/database/service-database.js';

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { createEventing, PermanentError } from '@ordermill/eventing';
 import { fromPg } from '@ordermill/eventing/pg';
-import { createEmptyDatabase } from '@ordermill/eventing/testing';
+import { createEmptyDatabase } from '@ordermill/testbed/eventing';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';

@@ -1,7 +1,7 @@
 import type { HeldSubjectResponse } from '@ordermill/contracts/library';
 import { createEventing, PermanentError } from '@ordermill/eventing';
 import { fromPg } from '@ordermill/eventing/pg';
-import { createEmptyDatabase } from '@ordermill/eventing/testing';
+import { createEmptyDatabase } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import pg from 'pg';
 import { openConsole } from './support/console.js';

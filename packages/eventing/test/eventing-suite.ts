@@ -1,13 +1,13 @@
 import { randomUUID } from 'node:crypto';
 import { EventEmitter, once } from 'node:events';
 import { until } from '@ordermill/testbed';
+import { testServerUrl } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import pg from 'pg';
 import { z } from 'zod';
 import { type CloudEvent, createEventing, InvalidValue, PermanentError, TransactionRequiredError } from '../src/index.js';
 import type { EventToHandle, EventToPublish } from '../src/index.js';
 import { fromPg } from '../src/clients/pg.js';
-import { testServerUrl } from '../src/testing/index.js';
 import { sharedRabbitmqUrl } from './support/rabbitmq.js';
 
 /** Creates an empty database. */

@@ -1,5 +1,5 @@
 import { serviceNames } from '@ordermill/contracts';
-import { testServerUrl } from '@ordermill/eventing/testing';
+import { testServerUrl } from '@ordermill/testbed/eventing';
 import { createLogger } from '@ordermill/service-kit';
 import { freePort, mainOf, type Program, startProgram, stopPrograms } from '@ordermill/testbed';
 import { expect } from 'chai';

@@ -1,6 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { type CloudEvent, type ContextWithoutTransaction, type HandlerContext, Eventing } from '@ordermill/eventing';
-import { createEmptyDatabase } from '@ordermill/eventing/testing';
+import { createEmptyDatabase } from '@ordermill/testbed/eventing';
 import { fromTypeOrm } from '@ordermill/eventing/typeorm';
 import { expect } from 'chai';
 import { DataSource, type EntityManager, EntitySchema, type Repository } from 'typeorm';

@@ -1,7 +1,7 @@
 import { ServiceDatabase } from '@ordermill/console/internal';
 import { eventStoreModule } from '@ordermill/event-store-core';
 import { eraseEvents } from '@ordermill/event-store-core/operations';
-import { createEmptyDatabase } from '@ordermill/eventing/testing';
+import { createEmptyDatabase } from '@ordermill/testbed/eventing';
 import { CancelOrder, ManageOrder, orderModule, PlaceOrder, ReadOrders } from '@ordermill/order-core';
 import { orderData } from '@ordermill/order-core/operations';
 import { createLogger, defineTypeOrmService, type EmbeddedServices, startServices } from '@ordermill/service-kit';

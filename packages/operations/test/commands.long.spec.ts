@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { withChannel } from '@ordermill/eventing/testing';
+import { withChannel } from '@ordermill/testbed/eventing';
 import {
   freePort,
   mainOf,

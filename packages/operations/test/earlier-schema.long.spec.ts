@@ -1,6 +1,6 @@
 import { auditEntry, type JourneyResponse, type SystemProblem } from '@ordermill/contracts';
 import { schemaVersions } from '@ordermill/eventing/internal';
-import { createEmptyDatabase } from '@ordermill/eventing/testing';
+import { createEmptyDatabase } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import pg from 'pg';
 import { operationsOptions } from '../src/index.js';

@@ -3,7 +3,7 @@ import { ServiceDatabase } from '@ordermill/console/internal';
 import { eventStoreModule } from '@ordermill/event-store-core';
 import { eraseEvents } from '@ordermill/event-store-core/operations';
 import type { Database } from '@ordermill/eventing/event-sourcing';
-import { openTestDatabase } from '@ordermill/eventing/testing';
+import { openTestDatabase } from '@ordermill/testbed/eventing';
 import { paymentModule } from '@ordermill/payment-core';
 import { paymentData } from '@ordermill/payment-core/operations';
 import { expect } from 'chai';

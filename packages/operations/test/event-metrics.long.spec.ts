@@ -1,7 +1,7 @@
 import { LossChecker, ServiceDatabase } from '@ordermill/console/internal';
 import { createEventing } from '@ordermill/eventing';
 import { fromPg } from '@ordermill/eventing/pg';
-import { createEmptyDatabase } from '@ordermill/eventing/testing';
+import { createEmptyDatabase } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import pg from 'pg';
 import { register } from 'prom-client';

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { type JourneyResponse, serviceNames } from '@ordermill/contracts';
 import { createEventing, type Eventing, PermanentError } from '@ordermill/eventing';
 import { fromPg } from '@ordermill/eventing/pg';
-import { createEmptyDatabase, testServerUrl } from '@ordermill/eventing/testing';
+import { createEmptyDatabase, testServerUrl } from '@ordermill/testbed/eventing';
 import { freePort } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';

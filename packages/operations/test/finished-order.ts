@@ -1,5 +1,5 @@
 import { eventStoreModule } from '@ordermill/event-store-core';
-import { openTestDatabase, testServerUrl } from '@ordermill/eventing/testing';
+import { openTestDatabase, testServerUrl } from '@ordermill/testbed/eventing';
 import { orderModule } from '@ordermill/order-core';
 import { paymentModule } from '@ordermill/payment-core';
 import { voucherModule } from '@ordermill/voucher-core';

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { createEventing } from '@ordermill/eventing';
 import { databaseOfUrl } from '@ordermill/eventing/internal';
 import { fromPg } from '@ordermill/eventing/pg';
-import { testServerUrl } from '@ordermill/eventing/testing';
+import { testServerUrl } from '@ordermill/testbed/eventing';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';

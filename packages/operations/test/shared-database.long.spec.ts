@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { AuditEntry, JourneyResponse, SystemProblem } from '@ordermill/contracts';
 import { eventStoreModule } from '@ordermill/event-store-core';
-import { createEmptyDatabase } from '@ordermill/eventing/testing';
+import { createEmptyDatabase } from '@ordermill/testbed/eventing';
 import { orderModule } from '@ordermill/order-core';
 import { paymentModule } from '@ordermill/payment-core';
 import { createLogger, createService, inProcessBus, type ServiceModule } from '@ordermill/service-kit';

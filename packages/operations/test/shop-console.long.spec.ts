@@ -3,7 +3,7 @@ import { ServiceDatabase } from '@ordermill/console/internal';
 import type { TimerResponse } from '@ordermill/contracts';
 import { createEventing, type Eventing } from '@ordermill/eventing';
 import { fromPg } from '@ordermill/eventing/pg';
-import { createEmptyDatabase } from '@ordermill/eventing/testing';
+import { createEmptyDatabase } from '@ordermill/testbed/eventing';
 import { freePort } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';

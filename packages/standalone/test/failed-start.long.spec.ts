@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { TLSSocket } from 'node:tls';
 import { promisify } from 'node:util';
-import { testServerUrl } from '@ordermill/eventing/testing';
+import { testServerUrl } from '@ordermill/testbed/eventing';
 import { type Environment, eventually, mainOf, type Program, startProgram } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';

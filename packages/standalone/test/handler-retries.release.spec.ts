@@ -1,5 +1,5 @@
 import type { QueueResponse } from '@ordermill/contracts';
-import { withChannel } from '@ordermill/eventing/testing';
+import { withChannel } from '@ordermill/testbed/eventing';
 import { mainOf, startProgram, until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { cleanUp } from './support/clean-up.js';

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type ServiceName, serviceNames } from '@ordermill/contracts';
 import type { InProcessEventBus } from '@ordermill/eventing/event-sourcing';
-import { testServerUrl } from '@ordermill/eventing/testing';
+import { testServerUrl } from '@ordermill/testbed/eventing';
 import { createLogger, inProcessBus } from '@ordermill/service-kit';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';

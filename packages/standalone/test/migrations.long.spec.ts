@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { Database } from '@ordermill/eventing/event-sourcing';
-import { testServerUrl } from '@ordermill/eventing/testing';
+import { testServerUrl } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import { modules } from '../src/modules.js';
 

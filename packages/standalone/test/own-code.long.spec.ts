@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import Router from '@koa/router';
 import type { EventData } from '@ordermill/contracts';
 import type { CloudEvent } from '@ordermill/eventing';
-import { createEmptyDatabase } from '@ordermill/eventing/testing';
+import { createEmptyDatabase } from '@ordermill/testbed/eventing';
 import { ManageOrder, type Order, orderModule, PlaceOrder, type PlaceOrderInput, ReadOrders } from '@ordermill/order-core';
 import { paymentModule } from '@ordermill/payment-core';
 import {

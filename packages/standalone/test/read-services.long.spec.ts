@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import Router from '@koa/router';
 import { Database } from '@ordermill/eventing/event-sourcing';
-import { createEmptyDatabase } from '@ordermill/eventing/testing';
+import { createEmptyDatabase } from '@ordermill/testbed/eventing';
 import { CancelOrder, orderModule, PlaceOrder, ReadOrders } from '@ordermill/order-core';
 import { paymentModule, ReadPayments } from '@ordermill/payment-core';
 import { type EmbeddedServices, extendService, type ReadServices, readServices } from '@ordermill/service-kit';

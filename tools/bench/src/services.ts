@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
-import { withChannel } from '@ordermill/eventing/testing';
+import { withChannel } from '@ordermill/testbed/eventing';
 import { freePorts, mainOf, ServiceProcess } from '@ordermill/testbed';
 import pg from 'pg';
 import type { Bench } from './run.js';

@@ -1,6 +1,6 @@
 import { archiveService, catalog, serviceNames } from '@ordermill/contracts';
 import { defaultRetryPolicy, namesOf } from '@ordermill/eventing/event-sourcing';
-import { withChannel } from '@ordermill/eventing/testing';
+import { withChannel } from '@ordermill/testbed/eventing';
 import { z } from 'zod';
 import type { Finding } from './checks.js';
 import type { PoisonMessage } from './poison-messages.js';

@@ -1,5 +1,5 @@
 import { awaitEveryService, type ServiceName } from '@ordermill/contracts';
-import { TcpProxy, urlThrough } from '@ordermill/eventing/testing';
+import { TcpProxy, urlThrough } from '@ordermill/testbed/eventing';
 import { type Environment, type Exit, type Servers, startServers, System } from '@ordermill/testbed';
 import { createSharedDatabase } from './stored-state.js';
 import { StrayConsumer } from './stray-consumer.js';

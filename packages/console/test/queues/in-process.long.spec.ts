@@ -1,5 +1,5 @@
 import { InProcessEventBus, PostgresDeadLetterStore } from '@ordermill/eventing/event-sourcing';
-import { openTestDatabase } from '@ordermill/eventing/testing';
+import { openTestDatabase } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import { InProcessBroker } from '../../src/queues/in-process.js';
 import { deadLettersConformance } from '../support/conformance.js';

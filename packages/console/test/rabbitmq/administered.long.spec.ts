@@ -5,7 +5,7 @@ import { type AddressInfo, connect as connectTcp } from 'node:net';
 import { pipeline } from 'node:stream';
 import { createServer } from 'node:tls';
 import { promisify } from 'node:util';
-import { untilWaiting } from '@ordermill/eventing/testing';
+import { untilWaiting } from '@ordermill/testbed/eventing';
 import { temporaryDirectory } from '@ordermill/testbed';
 import { expect } from 'chai';
 import type { LetterSelection } from '../../src/dead-letters/dead-letters.js';

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { untilWaiting, withChannel } from '@ordermill/eventing/testing';
+import { untilWaiting, withChannel } from '@ordermill/testbed/eventing';
 import { connect } from 'amqplib';
 import { expect } from 'chai';
 import type { LetterSelection } from '../../src/dead-letters/dead-letters.js';

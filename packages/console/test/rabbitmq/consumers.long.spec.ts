@@ -1,5 +1,5 @@
 import type { ActivityResponse, JourneyResponse, RefusedEventResponse, SystemProblem } from '@ordermill/contracts/library';
-import { withChannel } from '@ordermill/eventing/testing';
+import { withChannel } from '@ordermill/testbed/eventing';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { RabbitMqBroker } from '../../src/rabbitmq/broker.js';

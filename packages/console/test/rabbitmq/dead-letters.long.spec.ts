@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { untilWaiting, withChannel } from '@ordermill/eventing/testing';
+import { untilWaiting, withChannel } from '@ordermill/testbed/eventing';
 import sinon from 'sinon';
 import { rabbitmqBuses } from '../support/rabbitmq-buses.js';
 import { deadLettersConformance } from '../support/conformance.js';

@@ -1,4 +1,4 @@
-import { untilWaiting, withChannel } from '@ordermill/eventing/testing';
+import { untilWaiting, withChannel } from '@ordermill/testbed/eventing';
 import { until } from '@ordermill/testbed';
 import type { Channel } from 'amqplib';
 import { expect } from 'chai';

@@ -1,4 +1,4 @@
-import { testEvent, untilWaiting, withChannel } from '@ordermill/eventing/testing';
+import { testEvent, untilWaiting, withChannel } from '@ordermill/testbed/eventing';
 import { DomainError } from '@ordermill/kernel';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';

@@ -1,4 +1,4 @@
-import { withChannel } from '@ordermill/eventing/testing';
+import { withChannel } from '@ordermill/testbed/eventing';
 import type { DeadLetter } from '../../src/dead-letters/dead-letters.js';
 import { RabbitMqBroker } from '../../src/rabbitmq/broker.js';
 import { privateRabbitmq, type RabbitmqNode } from './rabbitmq.js';

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { type ConsumerOptions, createEventing, type Eventing, type EventingOptions } from '@ordermill/eventing';
 import { fromPg } from '@ordermill/eventing/pg';
-import { createEmptyDatabase } from '@ordermill/eventing/testing';
+import { createEmptyDatabase } from '@ordermill/testbed/eventing';
 import { until } from '@ordermill/testbed';
 import { connect } from 'amqplib';
 import { expect } from 'chai';

@@ -1,5 +1,5 @@
 import { encodeEvent, type EventBus, type Failure, type Message, type Processor } from '@ordermill/eventing/event-sourcing';
-import { Arrivals, testEvent, type TestType } from '@ordermill/eventing/testing';
+import { Arrivals, testEvent, type TestType } from '@ordermill/testbed/eventing';
 import { DomainError } from '@ordermill/kernel';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';

@@ -1,7 +1,7 @@
 import type { HeldSubjectResponse } from '@ordermill/contracts/library';
 import { createEventing, PermanentError } from '@ordermill/eventing';
 import { fromPg } from '@ordermill/eventing/pg';
-import { createEmptyDatabase, Arrivals, untilWaiting, withChannel } from '@ordermill/eventing/testing';
+import { createEmptyDatabase, Arrivals, untilWaiting, withChannel } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import pg from 'pg';
 import { RabbitMqBroker } from '../../src/rabbitmq/broker.js';

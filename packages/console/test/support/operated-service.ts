@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import Router from '@koa/router';
 import { type Catalog, type CloudEvent, Database, projectionOf } from '@ordermill/eventing/event-sourcing';
-import { Arrivals, createEmptyDatabase, testServerUrl } from '@ordermill/eventing/testing';
+import { Arrivals, createEmptyDatabase, testServerUrl } from '@ordermill/testbed/eventing';
 import { DomainError } from '@ordermill/kernel';
 import { createLogger, createService, defineService, inProcessBus } from '@ordermill/service-kit';
 import { EntitySchema, type MigrationInterface, type QueryRunner } from 'typeorm';

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { namesOf, RabbitMqEventBus } from '@ordermill/eventing/event-sourcing';
-import { TcpProxy, urlThrough } from '@ordermill/eventing/testing';
+import { TcpProxy, urlThrough } from '@ordermill/testbed/eventing';
 import { RabbitMqDeadLetters } from '../../src/rabbitmq/dead-letters.js';
 import { privateRabbitmq, type RabbitmqNode } from './rabbitmq.js';
 

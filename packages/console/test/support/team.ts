@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { createEventing, type Eventing } from '@ordermill/eventing';
 import { fromPg } from '@ordermill/eventing/pg';
-import { createEmptyDatabase } from '@ordermill/eventing/testing';
+import { createEmptyDatabase } from '@ordermill/testbed/eventing';
 import pg from 'pg';
 import type { ConsoleOptions } from '../../src/operations-console.js';
 import { openConsole, type TestConsole } from './console.js';

@@ -1,6 +1,6 @@
 import { catalog } from '@ordermill/contracts';
 import type { CloudEvent } from '@ordermill/eventing/event-sourcing';
-import { openTestDatabase } from '@ordermill/eventing/testing';
+import { openTestDatabase } from '@ordermill/testbed/eventing';
 import { ArchiveInbox } from '../../src/adapters/postgres/archive-inbox.js';
 import { PostgresEventArchive } from '../../src/adapters/postgres/event-archive.js';
 import { PostgresReplays } from '../../src/adapters/postgres/replays.js';

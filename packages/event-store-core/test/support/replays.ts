@@ -1,5 +1,5 @@
 import type { ArchivedEvent } from '@ordermill/contracts';
-import { Arrivals } from '@ordermill/eventing/testing';
+import { Arrivals } from '@ordermill/testbed/eventing';
 import type { ClaimedReplay } from '../../src/application/ports/replays.js';
 import { RunReplay } from '../../src/application/run-replay.js';
 import type { Replay } from '../../src/domain/replay.js';

@@ -10,7 +10,15 @@ export {
   ownerOf,
 } from '../core/event.js';
 export { InProcessEventBus } from '../transports/in-process/bus.js';
-export { EventBus, type Failure, Inbox, type Message, type Processor, type Receiver as Consumer } from '../core/ports.js';
+export {
+  DeadLetterStore,
+  EventBus,
+  type Failure,
+  Inbox,
+  type Message,
+  type Processor,
+  type Receiver as Consumer,
+} from '../core/ports.js';
 export { PostgresDeadLetterStore } from '../queue/dead-letters.js';
 export {
   beginning,

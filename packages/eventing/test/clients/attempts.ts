@@ -1,4 +1,5 @@
 import { until } from '@ordermill/testbed';
+import { testServerUrl } from '@ordermill/testbed/eventing';
 import { expectWithin } from '../support/services.js';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
@@ -12,7 +13,6 @@ import { migrateDatabase } from '../../src/postgres/migrate.js';
 import { listNamedTimers } from '../../src/queue/stored-timers.js';
 import { readSaga, requestSagaFailure } from '../../src/features/sagas/stored-sagas.js';
 import { yearly, yearlyRun } from '../features/cron/report-schedule.js';
-import { testServerUrl } from '../../src/testing/test-database.js';
 import { endBackends } from '../support/test-log.js';
 import { thrownValues } from '../support/thrown-values.js';
 import type { Service } from './service.js';

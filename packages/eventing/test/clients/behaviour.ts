@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { Arrivals, TcpProxy, testServerUrl } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import pg from 'pg';
 import { type DatabaseClient, TransactionRequiredError } from '../../src/core/database-client.js';
@@ -9,9 +10,6 @@ import { appendToOutbox } from '../../src/outbox/outbox.js';
 import { migrateDatabase } from '../../src/postgres/migrate.js';
 import { explainMissingSchema } from '../../src/postgres/schema-errors.js';
 import { setTimer } from '../../src/queue/timer-changes.js';
-import { Arrivals } from '../../src/testing/in-memory.js';
-import { TcpProxy } from '../../src/testing/tcp-proxy.js';
-import { testServerUrl } from '../../src/testing/test-database.js';
 import { endBackends } from '../support/test-log.js';
 import { stopsBlockedStarts } from './blocked-starts.js';
 import { lendsTransactions } from './loans.js';

@@ -1,8 +1,8 @@
 import { until } from '@ordermill/testbed';
+import { createEmptyDatabase } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import pg from 'pg';
 import { createEventing } from '../../src/index.js';
-import { createEmptyDatabase } from '../../src/testing/index.js';
 import type { Service } from './service.js';
 
 /** `blocker` runs in another transaction, and `activity` finds the start in `pg_stat_activity` once it is blocked. */

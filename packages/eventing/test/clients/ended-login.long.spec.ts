@@ -1,6 +1,5 @@
+import { type Interceptor, TcpProxy, testServerUrl } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
-import { TcpProxy, type Interceptor } from '../../src/testing/tcp-proxy.js';
-import { testServerUrl } from '../../src/testing/test-database.js';
 import { onDrizzle, onKnex, onKysely, onPg, onTypeOrm } from '../support/client-services.js';
 
 const readyForQuery = Buffer.from('Z\0\0\0\x05I');

@@ -1,8 +1,8 @@
 import { until } from '@ordermill/testbed';
+import { createEmptyDatabase, TcpProxy } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import pg from 'pg';
 import { createEventing } from '../../src/index.js';
-import { createEmptyDatabase, TcpProxy } from '../../src/testing/index.js';
 import { onDrizzle, onKnex, onKysely, onPg, onTypeOrm } from '../support/client-services.js';
 import type { Connect } from './attempts.js';
 

@@ -1,7 +1,7 @@
+import { createEmptyDatabase } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import pg from 'pg';
 import sinon from 'sinon';
-import { createEmptyDatabase } from '../../src/testing/index.js';
 import { onDrizzle, onKnex, onPg, onTypeOrm } from '../support/client-services.js';
 import type { Connect } from './attempts.js';
 import { failureOf } from './loans.js';

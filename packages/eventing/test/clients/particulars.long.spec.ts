@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { createEmptyDatabase, TcpProxy } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import { drizzle } from 'drizzle-orm/node-postgres';
 import { integer, pgTable } from 'drizzle-orm/pg-core';
@@ -11,8 +12,6 @@ import { fromKnex } from '../../src/clients/knex.js';
 import { fromPg } from '../../src/clients/pg.js';
 import { fromTypeOrm } from '../../src/clients/typeorm.js';
 import { TransactionRequiredError } from '../../src/core/database-client.js';
-import { TcpProxy } from '../../src/testing/tcp-proxy.js';
-import { createEmptyDatabase } from '../../src/testing/test-database.js';
 import { failureOf, handle } from './loans.js';
 
 const insert = (id: number): string => `insert into note (id) values (${id})`;

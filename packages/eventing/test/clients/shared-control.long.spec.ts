@@ -1,9 +1,9 @@
+import { createEmptyDatabase } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import { DataSource, type EntityManager, type EntitySubscriberInterface } from 'typeorm';
 import { fromTypeOrm } from '../../src/clients/typeorm.js';
 import { createEventing, type DatabaseClient, type Eventing } from '../../src/index.js';
 import { migrateDatabase } from '../../src/postgres/migrate.js';
-import { createEmptyDatabase } from '../../src/testing/test-database.js';
 
 describe('A transaction that the service also controls, on a pool of one connection', () => {
   let dataSource: DataSource;

@@ -1,6 +1,6 @@
+import { createEmptyDatabase, TcpProxy } from '@ordermill/testbed/eventing';
 import { gate } from '../support/services.js';
 import { expect } from 'chai';
-import { createEmptyDatabase, TcpProxy } from '../../src/testing/index.js';
 import { onDrizzle, onKnex, onPg, onTypeOrm } from '../support/client-services.js';
 import type { Connect } from './attempts.js';
 

@@ -1,9 +1,9 @@
 import { until } from '@ordermill/testbed';
+import { createEmptyDatabase, TcpProxy } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import pg from 'pg';
 import sinon from 'sinon';
 import { createEventing, type DatabaseClient } from '../../src/index.js';
-import { createEmptyDatabase, TcpProxy } from '../../src/testing/index.js';
 import { onDrizzle, onKnex, onPg, onTypeOrm } from '../support/client-services.js';
 import { gate } from '../support/services.js';
 import type { Connect } from './attempts.js';

@@ -1,11 +1,11 @@
 import { until } from '@ordermill/testbed';
+import { testServerUrl } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import { CompiledQuery, type DatabaseConnection, PostgresDriver } from 'kysely';
 import pg from 'pg';
 import sinon from 'sinon';
 import { fromPg } from '../../src/clients/pg.js';
 import { LogSignal } from '../../src/outbox/log-signal.js';
-import { testServerUrl } from '../../src/testing/test-database.js';
 import * as services from '../support/client-services.js';
 import { Services, writeEffect } from '../support/services.js';
 import { behavesAsDatabaseClient } from './behaviour.js';

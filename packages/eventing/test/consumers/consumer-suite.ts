@@ -1,10 +1,10 @@
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { until } from '@ordermill/testbed';
+import { Arrivals, withChannel } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import { PermanentError, type ReceivedMessage } from '../../src/index.js';
 import { republish } from '../../src/outbox/republish.js';
-import { Arrivals, withChannel } from '../../src/testing/index.js';
 import { gate, Services, subjects, textOf, type Transport, writeEffect } from '../support/services.js';
 
 export const describeConsumers = (transport: Transport) =>

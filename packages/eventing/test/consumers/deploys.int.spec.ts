@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { until } from '@ordermill/testbed';
+import { Arrivals, withChannel } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import type pg from 'pg';
 import { InvalidValue } from '../../src/index.js';
-import { Arrivals, withChannel } from '../../src/testing/index.js';
 import { gate, Services, writeEffect } from '../support/services.js';
 import { commitsEachHandlerOnce } from './changed-handlers.js';
 

@@ -1,5 +1,5 @@
+import { Arrivals, withChannel } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
-import { Arrivals, withChannel } from '../../src/testing/index.js';
 import { Services, textOf, writeEffect } from '../support/services.js';
 import { commitsEachHandlerOnce } from './changed-handlers.js';
 

@@ -1,10 +1,10 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
+import { TcpProxy, withChannel } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import pg from 'pg';
 import { fromPg } from '../../src/clients/pg.js';
-import { TcpProxy, withChannel } from '../../src/testing/index.js';
 import { gate, Services, subjects, writeEffect } from '../support/services.js';
 
 const program = fileURLToPath(new URL('../support/consumer-program.js', import.meta.url));

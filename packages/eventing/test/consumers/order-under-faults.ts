@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { TcpProxy, urlThrough } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import fc from 'fast-check';
-import { TcpProxy, urlThrough } from '../../src/testing/index.js';
 import { type Services, textOf, writeEffect } from '../support/services.js';
 
 export const bySubject = (texts: readonly string[]) => texts.toSorted((a, b) => a.charCodeAt(0) - b.charCodeAt(0));

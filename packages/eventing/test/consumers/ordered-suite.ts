@@ -1,10 +1,10 @@
 import { until } from '@ordermill/testbed';
+import { withChannel } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import { PermanentError } from '../../src/index.js';
 import { discardHeldEvent, retryHeldEvent } from '../../src/queue/ordered.js';
 import { countHeld, listHeldSubjects } from '../../src/queue/held-subjects.js';
 import { redriveHeaders } from '../../src/transports/rabbitmq/messages.js';
-import { withChannel } from '../../src/testing/index.js';
 import { peek } from '../support/rabbitmq.js';
 import { Services, textOf, type Transport, writeEffect } from '../support/services.js';
 import { bySubject, checkOrderUnderFaults } from './order-under-faults.js';

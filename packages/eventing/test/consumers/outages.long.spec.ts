@@ -2,12 +2,12 @@ import { once } from 'node:events';
 import { spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { until } from '@ordermill/testbed';
+import { TcpProxy, withChannel } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import pg from 'pg';
 import { fromPg } from '../../src/clients/pg.js';
 import { JobStore } from '../../src/queue/store.js';
 import { defaultTimersTable } from '../../src/queue/timers.js';
-import { TcpProxy, withChannel } from '../../src/testing/index.js';
 import { gate, Services, subjects, writeEffect } from '../support/services.js';
 import { brokenSteps, expectWorkOrProblem } from './stalls.js';
 

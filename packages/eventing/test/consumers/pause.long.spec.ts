@@ -1,6 +1,6 @@
 import { until } from '@ordermill/testbed';
+import { withChannel } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
-import { withChannel } from '../../src/testing/index.js';
 import { gate, Services, subjects, transports, writeEffect, countOf } from '../support/services.js';
 
 describe('a paused consumer', () => {

@@ -1,9 +1,9 @@
 import { readFile } from 'node:fs/promises';
+import { createEmptyDatabase } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import pg from 'pg';
 import { fromPg } from '../../src/clients/pg.js';
 import { createEventing } from '../../src/index.js';
-import { createEmptyDatabase } from '../../src/testing/test-database.js';
 
 const guide = await readFile(new URL('../../../../../docs/guides/library/consumers.md', import.meta.url), 'utf8');
 

@@ -1,7 +1,7 @@
 import { until } from '@ordermill/testbed';
+import { withChannel } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import { PermanentError } from '../../src/index.js';
-import { withChannel } from '../../src/testing/index.js';
 import { countOf, Services, textOf, writeEffect } from '../support/services.js';
 
 const hourMs = 3_600_000;

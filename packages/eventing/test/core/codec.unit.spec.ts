@@ -1,3 +1,4 @@
+import { testCatalog, testEvent } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import fc from 'fast-check';
 import { z } from 'zod';
@@ -10,7 +11,6 @@ import {
   inTrace,
   UnreadableMessage,
 } from '../../src/event-sourcing/index.js';
-import { testCatalog, testEvent } from '../../src/testing/conformance/fixtures.js';
 
 const event = testEvent('stock.moved', 'shelf', 1);
 

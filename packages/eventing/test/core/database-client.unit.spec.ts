@@ -1,8 +1,8 @@
+import { testEvent } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import { type DatabaseClient, isConnectionError, isOutage, messageOf } from '../../src/core/database-client.js';
 import { Attempt } from '../../src/engine/attempt.js';
 import { Transactions } from '../../src/postgres/transactions.js';
-import { testEvent } from '../../src/testing/conformance/fixtures.js';
 
 const failure = (message: string, code?: string): Error => Object.assign(new Error(message), code === undefined ? {} : { code });
 

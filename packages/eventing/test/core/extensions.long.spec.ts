@@ -1,10 +1,10 @@
 import { until } from '@ordermill/testbed';
+import { withChannel } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import type pg from 'pg';
 import type { CloudEvent, ErrorContext } from '../../src/index.js';
 import { republish } from '../../src/outbox/republish.js';
 import { moveLettersToJobs } from '../../src/queue/dead-letters.js';
-import { withChannel } from '../../src/testing/index.js';
 import { redriveHeaders } from '../../src/transports/rabbitmq/messages.js';
 import { peek } from '../support/rabbitmq.js';
 import { countOf, Services, transports, writeEffect } from '../support/services.js';

@@ -1,8 +1,8 @@
 import { runInNewContext } from 'node:vm';
+import { given } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import { isConnectionError } from '../../src/core/database-client.js';
 import { isPromise } from '../../src/core/realms.js';
-import { given } from '../../src/testing/event-sourced.js';
 
 const inOtherRealm = (code: string): unknown => runInNewContext(code);
 

@@ -1,7 +1,7 @@
+import { testEvent } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import { decodeEnvelope, encodeEvent } from '../../src/core/codec.js';
 import { checkEvent, checkService } from '../../src/core/validation.js';
-import { testEvent } from '../../src/testing/conformance/fixtures.js';
 
 const check = (data: object, type = 'cart.filled', namespace?: string): Promise<string> =>
   checkEvent({ type, subject: 'c', data }, () => undefined, namespace).then(() => 'valid', String);

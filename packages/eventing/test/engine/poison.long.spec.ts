@@ -1,10 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { until } from '@ordermill/testbed';
+import { credit, untilWaiting, withChannel } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import { namesOf, RabbitMqEventBus, Relay } from '../../src/event-sourcing/index.js';
-import { credit } from '../../src/testing/accounts.js';
 import { privateRabbitmq } from '../support/rabbitmq.js';
-import { untilWaiting, withChannel } from '../../src/testing/index.js';
 import { copiesOf, openPoisonedAccounts, others, type PoisonedAccounts } from './poisoned-accounts.js';
 
 describe('A message that crashes the process', () => {

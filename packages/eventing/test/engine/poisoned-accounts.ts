@@ -2,8 +2,8 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { until } from '@ordermill/testbed';
+import { type Accounts, credit, openAccounts } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
-import { type Accounts, credit, openAccounts } from '../../src/testing/accounts.js';
 
 const program = fileURLToPath(new URL('../support/poisoned-program.js', import.meta.url));
 

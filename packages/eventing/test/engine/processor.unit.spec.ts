@@ -1,5 +1,6 @@
 import { inspect } from 'node:util';
 import { DomainError } from '@ordermill/kernel';
+import { InMemoryInbox, testCatalog, testEvent } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import sinon from 'sinon';
 import fc from 'fast-check';
@@ -16,8 +17,6 @@ import {
   type Message,
   type ProcessorOptions,
 } from '../../src/event-sourcing/index.js';
-import { testCatalog, testEvent } from '../../src/testing/conformance/fixtures.js';
-import { InMemoryInbox } from '../../src/testing/index.js';
 
 const policy = { immediateTries: 3, delays: [1_000], jitter: 0 };
 const never = new AbortController().signal;

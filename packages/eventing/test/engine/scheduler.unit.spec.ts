@@ -1,3 +1,4 @@
+import { InMemoryInbox } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import type { CloudEvent } from '../../src/core/event.js';
 import { type Claim, done, type RetryPolicy } from '../../src/core/ports.js';
@@ -5,7 +6,6 @@ import { crashed, maxCrashes } from '../../src/engine/crashes.js';
 import { processorOfBatches } from '../../src/engine/processor.js';
 import { defaultRetryPolicy } from '../../src/engine/retry-policy.js';
 import { Scheduler } from '../../src/engine/scheduler.js';
-import { InMemoryInbox } from '../../src/testing/index.js';
 
 describe('Scheduler', () => {
   it('counts the crashes of events apart, although their bodies are equal', async () => {

@@ -1,3 +1,4 @@
+import { InMemoryInbox, testEvent } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import { type CloudEvent, timerSource } from '../../src/core/event.js';
 import type { Outcome } from '../../src/core/ports.js';
@@ -6,8 +7,6 @@ import { processorOfBatches, workOf } from '../../src/engine/processor.js';
 import { Scheduler } from '../../src/engine/scheduler.js';
 import { Slowdown } from '../../src/engine/slowdown.js';
 import { decodeEnvelope, encodeEvent } from '../../src/event-sourcing/index.js';
-import { testEvent } from '../../src/testing/conformance/fixtures.js';
-import { InMemoryInbox } from '../../src/testing/index.js';
 
 const never = new AbortController().signal;
 const policy = { immediateTries: 1, delays: [1_000, 1_000], jitter: 0 };

@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto';
+import { TcpProxy, testServerUrl } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import sinon from 'sinon';
 import { EntitySchema } from 'typeorm';
 import { longestQuery } from '../../src/event-sourcing/database-errors.js';
 import { Database } from '../../src/event-sourcing/index.js';
-import { TcpProxy, testServerUrl } from '../../src/testing/index.js';
 
 const notes = new EntitySchema<{ id: number }>({ name: 'notes', columns: { id: { type: 'int', primary: true } } });
 

@@ -1,12 +1,11 @@
 import { randomUUID } from 'node:crypto';
+import { accountCatalog as catalog, testServerUrl } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import pg from 'pg';
 import sinon from 'sinon';
 import type { MigrationInterface, QueryRunner } from 'typeorm';
 import { Database, PostgresUnitOfWork, Relay } from '../../src/event-sourcing/index.js';
 import { statementsAfter } from '../../src/postgres/schema.js';
-import { testServerUrl } from '../../src/testing/index.js';
-import { catalog } from '../../src/testing/accounts.js';
 import { RecordingBus } from '../support/recording-bus.js';
 
 /** Ends the connection that holds the migration lock. */

@@ -1,6 +1,6 @@
+import { type Accounts, credit, type Credited, openAccounts } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import { EventSourcedRepository } from '../../src/event-sourcing/index.js';
-import { type Accounts, credit, type Credited, openAccounts } from '../../src/testing/accounts.js';
 
 describe('EventSourcedRepository', () => {
   let service: Accounts;

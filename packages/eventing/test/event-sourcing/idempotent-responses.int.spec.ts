@@ -1,6 +1,6 @@
+import { type Accounts, credit, openAccounts } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import { type StoredResponse, IdempotentResponses } from '../../src/event-sourcing/index.js';
-import { type Accounts, credit, openAccounts } from '../../src/testing/accounts.js';
 
 const request = (id: string, fingerprint = 'f') => ({ id, fingerprint });
 const answerOf = (balance: number): StoredResponse => ({ status: 201, headers: { ETag: '"1"' }, body: `{"balance":${balance}}` });

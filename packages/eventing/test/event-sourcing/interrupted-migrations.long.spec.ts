@@ -1,11 +1,11 @@
 import { failEachStatement, programOrSkip, startPgbouncer, until } from '@ordermill/testbed';
+import { Arrivals, createEmptyDatabase, TcpProxy, testServerUrl } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import pg from 'pg';
 import type { QueryRunner } from 'typeorm';
 import { fromPg } from '../../src/clients/pg.js';
 import { Database, type Migration } from '../../src/event-sourcing/index.js';
 import { migrateDatabase } from '../../src/postgres/migrate.js';
-import { Arrivals, createEmptyDatabase, TcpProxy, testServerUrl } from '../../src/testing/index.js';
 import { gate } from '../support/services.js';
 
 const migration = (name: string, up: (runner: QueryRunner) => Promise<unknown>, transaction = true): Migration =>

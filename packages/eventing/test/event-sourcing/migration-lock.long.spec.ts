@@ -1,9 +1,9 @@
 import { programOrSkip, startPgbouncer, until } from '@ordermill/testbed';
+import { Arrivals, createEmptyDatabase } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import pg from 'pg';
 import type { QueryRunner } from 'typeorm';
 import { Database } from '../../src/event-sourcing/index.js';
-import { Arrivals, createEmptyDatabase } from '../../src/testing/index.js';
 
 describe('The migration lock', () => {
   let steps: Arrivals<string>;

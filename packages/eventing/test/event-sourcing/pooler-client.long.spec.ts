@@ -1,8 +1,8 @@
 import { programOrSkip, startPgbouncer } from '@ordermill/testbed';
+import { createEmptyDatabase } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import pg from 'pg';
 import { Database } from '../../src/event-sourcing/index.js';
-import { createEmptyDatabase } from '../../src/testing/index.js';
 
 for (const mode of ['transaction', 'session'] as const)
   describe(`A database behind PgBouncer in ${mode} mode`, () => {

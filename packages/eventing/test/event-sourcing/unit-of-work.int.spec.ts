@@ -1,8 +1,8 @@
 import { until } from '@ordermill/testbed';
+import { accountCatalog as catalog, type Accounts, credit, message, openAccounts } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import { type CloudEvent, type Database, dataSchemaOf, readEvents, Relay } from '../../src/event-sourcing/index.js';
 import type { TimerId } from '../../src/queue/timers.js';
-import { type Accounts, catalog, credit, message, openAccounts } from '../../src/testing/accounts.js';
 import { RecordingBus } from '../support/recording-bus.js';
 
 describe('PostgresUnitOfWork', () => {

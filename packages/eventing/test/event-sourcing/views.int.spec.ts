@@ -1,8 +1,8 @@
+import { openTestDatabase } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import { EntitySchema } from 'typeorm';
 import { projectionOf } from '../../src/event-sourcing/index.js';
 import { toRecords, upsertRows } from '../../src/event-sourcing/views.js';
-import { openTestDatabase } from '../../src/testing/test-database.js';
 
 const notes = new EntitySchema<{ id: string; text?: string | null; count?: number | null; tags?: object | null }>({
   name: 'note',

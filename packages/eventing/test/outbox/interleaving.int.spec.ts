@@ -1,11 +1,11 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { openAccounts } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import pg from 'pg';
 import { Relay } from '../../src/event-sourcing/index.js';
 import { fromPg } from '../../src/clients/pg.js';
 import { appendToOutbox } from '../../src/outbox/outbox.js';
-import { openAccounts } from '../../src/testing/accounts.js';
 import { RecordingBus } from '../support/recording-bus.js';
 
 const writers = 8;

@@ -1,6 +1,6 @@
+import { type Accounts, credit, openAccounts } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import { Relay } from '../../src/event-sourcing/index.js';
-import { type Accounts, credit, openAccounts } from '../../src/testing/accounts.js';
 import { RecordingBus } from '../support/recording-bus.js';
 
 describe('Relay', () => {

@@ -1,9 +1,9 @@
 import { until } from '@ordermill/testbed';
+import { type Accounts, credit, openAccounts } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import sinon from 'sinon';
 import { isRead, type LogCursor, LogTail } from '../../src/event-sourcing/index.js';
 import type { LogEntry } from '../../src/outbox/log.js';
-import { type Accounts, credit, openAccounts } from '../../src/testing/accounts.js';
 
 describe('LogTail', () => {
   let replicas: readonly [Accounts, Accounts];

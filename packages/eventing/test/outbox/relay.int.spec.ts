@@ -1,9 +1,9 @@
 import { EventEmitter, once } from 'node:events';
+import { type Accounts, credit, openAccounts } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import pg from 'pg';
 import { stub } from 'sinon';
 import { Relay } from '../../src/event-sourcing/index.js';
-import { type Accounts, credit, openAccounts } from '../../src/testing/accounts.js';
 import { RecordingBus } from '../support/recording-bus.js';
 
 describe('Relay', () => {

@@ -1,8 +1,8 @@
 import { until } from '@ordermill/testbed';
+import { type Accounts, credit, openAccounts } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import { Relay } from '../../src/event-sourcing/index.js';
 import { republish } from '../../src/outbox/republish.js';
-import { type Accounts, credit, openAccounts } from '../../src/testing/accounts.js';
 import { RecordingBus } from '../support/recording-bus.js';
 
 const hour = 3_600_000;

@@ -1,8 +1,8 @@
 import { until } from '@ordermill/testbed';
+import { testServerUrl } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import pg from 'pg';
 import { cancelBackend } from '../../src/postgres/backends.js';
-import { testServerUrl } from '../../src/testing/test-database.js';
 
 describe('Cancelling the statement of an abandoned transaction', () => {
   let handler: pg.Client;

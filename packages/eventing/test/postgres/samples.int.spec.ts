@@ -1,7 +1,7 @@
 import { until } from '@ordermill/testbed';
+import { openAccounts } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import { Sampler } from '../../src/postgres/samples.js';
-import { openAccounts } from '../../src/testing/index.js';
 
 describe('Sampler', () => {
   it('stores the backlog once in each period, and adds up the failures of all replicas', async () => {

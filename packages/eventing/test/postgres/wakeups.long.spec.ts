@@ -1,6 +1,7 @@
 import Module from 'node:module';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { programOrSkip, startPgbouncer, until } from '@ordermill/testbed';
+import { TcpProxy } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import pg from 'pg';
 import sinon from 'sinon';
@@ -8,7 +9,6 @@ import { fromPg } from '../../src/clients/pg.js';
 import { Signal } from '../../src/core/background.js';
 import { createEventing, type DatabaseClient, type Statement } from '../../src/index.js';
 import { LogSignal } from '../../src/outbox/log-signal.js';
-import { TcpProxy } from '../../src/testing/index.js';
 import { onKnex } from '../support/client-services.js';
 import { PostgresCluster } from '../support/postgres-cluster.js';
 import { Services, subjects, transports, writeEffect } from '../support/services.js';

@@ -1,9 +1,9 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { testEvent } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import type { Statement } from '../../src/index.js';
 import { ClaimLoop } from '../../src/queue/claim-loop.js';
 import { LaneSorter } from '../../src/queue/lane-sorter.js';
-import { testEvent } from '../../src/testing/conformance/fixtures.js';
 import { withServices } from '../features/jobs/support.js';
 import { countOf, gate, type Services } from '../support/services.js';
 

@@ -1,10 +1,10 @@
 import { once } from 'node:events';
 import { until } from '@ordermill/testbed';
+import { TcpProxy } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import pg from 'pg';
 import { fromPg } from '../../src/clients/pg.js';
 import { DatabaseUnavailable } from '../../src/core/database-client.js';
-import { TcpProxy } from '../../src/testing/index.js';
 import { countOf, gate, Services, writeEffect } from '../support/services.js';
 
 const kinds = ['job', 'job of a group', 'ordered job', 'timer', 'schedule'] as const;

@@ -1,10 +1,10 @@
 import { EventEmitter, once } from 'node:events';
 import { until } from '@ordermill/testbed';
+import { type Accounts, credit, openAccounts } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import type { TimersOptions } from '../../src/consumers/event-sourced-timers.js';
 import type { RetryPolicy } from '../../src/core/ports.js';
 import { byType, type FiredTimer, Timers } from '../../src/event-sourcing/index.js';
-import { type Accounts, credit, openAccounts } from '../../src/testing/accounts.js';
 
 const policy: RetryPolicy = { immediateTries: 1, delays: [20], jitter: 0 };
 const soon = (ms = 0): string => new Date(Date.now() + ms).toISOString();

@@ -1,6 +1,6 @@
 import { until } from '@ordermill/testbed';
+import { withChannel } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
-import { withChannel } from '../../src/testing/index.js';
 import { sharedRabbitmqUrl } from '../support/rabbitmq.js';
 import { Services, writeEffect } from '../support/services.js';
 import { interruptEachStart } from './interrupted-start.js';

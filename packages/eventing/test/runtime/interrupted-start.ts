@@ -1,11 +1,11 @@
 import { AsyncLocalStorage, createHook } from 'node:async_hooks';
 import { randomUUID } from 'node:crypto';
 import { failEachStatement, type StatementFault, type StatementProxy, until } from '@ordermill/testbed';
+import { Arrivals, createEmptyDatabase, testServerUrl } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import pg from 'pg';
 import { fromPg } from '../../src/clients/pg.js';
 import { createEventing } from '../../src/index.js';
-import { Arrivals, createEmptyDatabase, testServerUrl } from '../../src/testing/index.js';
 
 type Timer = NodeJS.Timeout;
 

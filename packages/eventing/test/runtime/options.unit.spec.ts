@@ -1,7 +1,7 @@
 import { inspect } from 'node:util';
+import { Arrivals } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import { createEventing, type DatabaseClient, InvalidValue } from '../../src/index.js';
-import { Arrivals } from '../../src/testing/index.js';
 
 const unused = () => Promise.reject(new Error('not used'));
 const database: DatabaseClient = { query: unused, queryIn: unused, transaction: unused };

@@ -1,12 +1,12 @@
 import { metrics } from '@opentelemetry/api';
 import { MeterProvider, MetricReader } from '@opentelemetry/sdk-metrics';
 import { until } from '@ordermill/testbed';
+import { withChannel } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import pg from 'pg';
 import sinon from 'sinon';
 import { fromPg } from '../../src/clients/pg.js';
 import { PermanentError } from '../../src/index.js';
-import { withChannel } from '../../src/testing/index.js';
 import { peek } from '../support/rabbitmq.js';
 import { gate, Services, textOf, writeEffect } from '../support/services.js';
 

@@ -1,7 +1,7 @@
+import { createEmptyDatabase, testServerUrl } from '@ordermill/testbed/eventing';
 import pg from 'pg';
 import { fromPg } from '../../src/clients/pg.js';
 import { migrateDatabase } from '../../src/postgres/migrate.js';
-import { createEmptyDatabase, testServerUrl } from '../../src/testing/index.js';
 
 let template: Promise<string> | undefined;
 

@@ -1,3 +1,4 @@
+import { accountCatalog as catalog, credit, openAccounts } from '@ordermill/testbed/eventing';
 import {
   type CloudEvent,
   createProcessor,
@@ -7,7 +8,6 @@ import {
   Relay,
   Timers,
 } from '../../src/event-sourcing/index.js';
-import { catalog, credit, openAccounts } from '../../src/testing/accounts.js';
 
 // A service that crashes when it handles a message or timer whose subject contains "poison". It copies the subjects of all others.
 const { DATABASE_NAME = '', AMQP_URL, NAMESPACE = '' } = process.env;

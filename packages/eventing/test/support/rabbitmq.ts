@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto';
+import { Arrivals, TcpProxy, urlThrough } from '@ordermill/testbed/eventing';
 import type { Channel } from 'amqplib';
 import { type PrivateRabbitmq, skipWithoutRabbitmq, startRabbitmq } from '@ordermill/testbed';
 import { type CloudEvent, namesOf, RabbitMqEventBus } from '../../src/event-sourcing/index.js';
 import type { RabbitMqOptions } from '../../src/transports/rabbitmq/bus.js';
-import { Arrivals, TcpProxy, urlThrough } from '../../src/testing/index.js';
 
 export type RabbitmqNode = PrivateRabbitmq;
 

@@ -3,11 +3,11 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { until } from '@ordermill/testbed';
+import { Arrivals, testServerUrl, withChannel } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import pg from 'pg';
 import { fromPg } from '../../src/clients/pg.js';
 import { createEventing, type EventingOptions, type NewEvent, type RateLimit } from '../../src/index.js';
-import { Arrivals, testServerUrl, withChannel } from '../../src/testing/index.js';
 import { createDatabase } from './databases.js';
 import { peek, sharedRabbitmqUrl } from './rabbitmq.js';
 

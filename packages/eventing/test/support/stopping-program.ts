@@ -1,7 +1,7 @@
+import { TcpProxy, urlThrough } from '@ordermill/testbed/eventing';
 import pg from 'pg';
 import { fromPg } from '../../src/clients/pg.js';
 import { createEventing, type DatabaseClient } from '../../src/index.js';
-import { TcpProxy, urlThrough } from '../../src/testing/index.js';
 
 // Stops while handlers hang, and neither the database nor the broker answers. Prints what then keeps the process alive.
 const { DATABASE_URL, AMQP_URL = '', NAMESPACE } = process.env;

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { until } from '@ordermill/testbed';
+import { testServerUrl } from '@ordermill/testbed/eventing';
 import pg from 'pg';
 import { fromPg } from '../../src/clients/pg.js';
 import type { DatabaseClient } from '../../src/core/database-client.js';
@@ -11,7 +12,6 @@ import { Relay } from '../../src/outbox/relay.js';
 import { publishedEvents } from '../../src/outbox/retention.js';
 import { migrateDatabase } from '../../src/postgres/migrate.js';
 import { schemaVersions } from '../../src/postgres/schema.js';
-import { testServerUrl } from '../../src/testing/test-database.js';
 
 /** The log of a service "shop". An event with the id `a-1` has the subject `a`. */
 export class TestLog implements ServiceLog {

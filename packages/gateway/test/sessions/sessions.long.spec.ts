@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';
-import { testServerUrl } from '@ordermill/eventing/testing';
+import { testServerUrl } from '@ordermill/testbed/eventing';
 import { createLogger } from '@ordermill/service-kit';
 import { expect } from 'chai';
 import { GatewayDatabase } from '../../src/database.js';

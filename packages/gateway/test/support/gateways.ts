@@ -1,6 +1,6 @@
 import { forEveryService } from '@ordermill/contracts';
 import { Database } from '@ordermill/eventing/event-sourcing';
-import { TcpProxy, testServerUrl } from '@ordermill/eventing/testing';
+import { TcpProxy, testServerUrl } from '@ordermill/testbed/eventing';
 import { createLogger, HttpServer } from '@ordermill/service-kit';
 import { createAccessControl } from '../../src/access-control.js';
 import { createGateway } from '../../src/gateway.js';

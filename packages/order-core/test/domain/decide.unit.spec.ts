@@ -1,4 +1,4 @@
-import { given } from '@ordermill/eventing/testing';
+import { given } from '@ordermill/testbed/eventing';
 import { DomainError } from '@ordermill/kernel';
 import { expect } from 'chai';
 import { decide, type OrderCommand } from '../../src/domain/decide.js';

@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import type { OrderDetails, OrderItem, OrderListQuery, ShippingAddress } from '@ordermill/contracts';
 import { type CloudEvent, dataSchemaOf, InProcessEventBus, newId } from '@ordermill/eventing/event-sourcing';
-import { InMemoryDeadLetterStore, openTestDatabase } from '@ordermill/eventing/testing';
+import { InMemoryDeadLetterStore, openTestDatabase } from '@ordermill/testbed/eventing';
 import { type Resolve, wireService } from '@ordermill/service-kit';
 import { expect } from 'chai';
 import { orderTable } from '../../src/adapters/http/exports.js';

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { OrderListQuery } from '@ordermill/contracts';
-import { testServerUrl } from '@ordermill/eventing/testing';
+import { testServerUrl } from '@ordermill/testbed/eventing';
 import { createLogger, createService, inProcessBus, type Service } from '@ordermill/service-kit';
 import { eventually } from '@ordermill/testbed';
 import { expect } from 'chai';

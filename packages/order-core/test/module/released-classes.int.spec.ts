@@ -1,6 +1,6 @@
 import { orderPolicyOperations } from '@ordermill/contracts';
 import { InProcessEventBus, newId, PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
-import { InMemoryDeadLetterStore, openTestDatabase } from '@ordermill/eventing/testing';
+import { InMemoryDeadLetterStore, openTestDatabase } from '@ordermill/testbed/eventing';
 import { Clock, IdGenerator } from '@ordermill/kernel';
 import { ReplacedBindings, type Resolve, type Token, wireService, type Wiring } from '@ordermill/service-kit';
 import { expect } from 'chai';

@@ -1,5 +1,5 @@
 import { InProcessEventBus, newId } from '@ordermill/eventing/event-sourcing';
-import { InMemoryDeadLetterStore, openTestDatabase } from '@ordermill/eventing/testing';
+import { InMemoryDeadLetterStore, openTestDatabase } from '@ordermill/testbed/eventing';
 import { Clock, IdGenerator, invalidField } from '@ordermill/kernel';
 import { extendService, type Resolve, wireService, type Wiring } from '@ordermill/service-kit';
 import { expect } from 'chai';

@@ -1,4 +1,4 @@
-import { InMemoryStreams } from '@ordermill/eventing/testing';
+import { InMemoryStreams } from '@ordermill/testbed/eventing';
 import { PlaceOrder } from '../../src/application/legacy/use-cases.js';
 import { OrderRepository } from '../../src/application/ports/repositories.js';
 import { evolve } from '../../src/domain/evolve.js';

@@ -1,4 +1,4 @@
-import { given } from '@ordermill/eventing/testing';
+import { given } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import {
   type Credit,

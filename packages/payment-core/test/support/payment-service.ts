@@ -1,6 +1,6 @@
 import { createHash, randomUUID } from 'node:crypto';
 import type { CheckoutResponse, OrderDetails, PaymentMode, PaymentResponse, Problem } from '@ordermill/contracts';
-import { testServerUrl } from '@ordermill/eventing/testing';
+import { testServerUrl } from '@ordermill/testbed/eventing';
 import { createService, HttpServer, inProcessBus, type Service, type ServiceModule } from '@ordermill/service-kit';
 import { until } from '@ordermill/testbed';
 import { pino } from 'pino';

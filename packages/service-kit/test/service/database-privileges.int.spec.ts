@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { databaseOfUrl } from '@ordermill/eventing/internal';
-import { createEmptyDatabase } from '@ordermill/eventing/testing';
+import { createEmptyDatabase } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import pg from 'pg';
 import { createLogger, type Environment, openDatabase, readExposure } from '../../src/index.js';

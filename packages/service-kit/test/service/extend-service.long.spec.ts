@@ -2,7 +2,7 @@ import { AsyncResource } from 'node:async_hooks';
 import Router from '@koa/router';
 import { defineEvent } from '@ordermill/contracts';
 import { Database, PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
-import { Arrivals } from '@ordermill/eventing/testing';
+import { Arrivals } from '@ordermill/testbed/eventing';
 import { Clock } from '@ordermill/kernel';
 import { expect } from 'chai';
 import sinon from 'sinon';

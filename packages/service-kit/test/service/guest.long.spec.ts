@@ -1,5 +1,5 @@
 import { Database } from '@ordermill/eventing/event-sourcing';
-import { Arrivals, createEmptyDatabase } from '@ordermill/eventing/testing';
+import { Arrivals, createEmptyDatabase } from '@ordermill/testbed/eventing';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { pino } from 'pino';

@@ -1,6 +1,6 @@
 import { randomUUID, type UUID } from 'node:crypto';
 import { Database } from '@ordermill/eventing/event-sourcing';
-import { createEmptyDatabase } from '@ordermill/eventing/testing';
+import { createEmptyDatabase } from '@ordermill/testbed/eventing';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';

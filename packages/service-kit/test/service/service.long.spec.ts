@@ -7,7 +7,7 @@ import { createEventing } from '@ordermill/eventing';
 import { pauseConsumer, resumeConsumer } from '@ordermill/eventing/internal';
 import { fromPg } from '@ordermill/eventing/pg';
 import { type Catalog, type CloudEvent, Database, type EventBus } from '@ordermill/eventing/event-sourcing';
-import { Arrivals, testServerUrl } from '@ordermill/eventing/testing';
+import { Arrivals, testServerUrl } from '@ordermill/testbed/eventing';
 import { DomainError } from '@ordermill/kernel';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';

@@ -2,7 +2,7 @@ import { randomBytes, randomUUID } from 'node:crypto';
 import Router from '@koa/router';
 import { Database, EventSourcedRepository, type Migration, PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
 import { databaseOfUrl } from '@ordermill/eventing/internal';
-import { createEmptyDatabase } from '@ordermill/eventing/testing';
+import { createEmptyDatabase } from '@ordermill/testbed/eventing';
 import { programOrSkip, startPgbouncer } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';

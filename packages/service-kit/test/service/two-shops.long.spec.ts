@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { createEmptyDatabase, testServerUrl } from '@ordermill/eventing/testing';
+import { createEmptyDatabase, testServerUrl } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import pg from 'pg';
 import { pino } from 'pino';

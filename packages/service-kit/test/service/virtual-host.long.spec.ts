@@ -1,4 +1,4 @@
-import { withChannel } from '@ordermill/eventing/testing';
+import { withChannel } from '@ordermill/testbed/eventing';
 import { eventually, type PrivateRabbitmq, skipWithoutRabbitmq, startRabbitmq } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { pino } from 'pino';

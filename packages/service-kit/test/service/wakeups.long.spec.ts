@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { Database, PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
 import { Signal } from '@ordermill/eventing/internal';
-import { Arrivals, createEmptyDatabase } from '@ordermill/eventing/testing';
+import { Arrivals, createEmptyDatabase } from '@ordermill/testbed/eventing';
 import { startPgbouncer, until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import sinon from 'sinon';

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import Router from '@koa/router';
 import { catalog } from '@ordermill/contracts';
-import { createEmptyDatabase } from '@ordermill/eventing/testing';
+import { createEmptyDatabase } from '@ordermill/testbed/eventing';
 import Koa from 'koa';
 import { z } from 'zod';
 import {

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { Arrivals, createEmptyDatabase, testServerUrl } from '@ordermill/eventing/testing';
+import { Arrivals, createEmptyDatabase, testServerUrl } from '@ordermill/testbed/eventing';
 import { failEachStatement, type StatementFault, until } from '@ordermill/testbed';
 import { createLogger, createService, defineTypeOrmService, inProcessBus, type Service } from '../../src/index.js';
 import { bareService } from './host.js';

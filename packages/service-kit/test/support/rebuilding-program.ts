@@ -1,4 +1,4 @@
-import { openAccounts } from '@ordermill/eventing/testing';
+import { openAccounts } from '@ordermill/testbed/eventing';
 import { rebuilderOf } from './rebuilding.js';
 
 // A service that rebuilds until it has folded KILL_AFTER streams, and then ends as a crash would.

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { until } from '@ordermill/testbed';
 import { type Projection, projectionOf } from '@ordermill/eventing/event-sourcing';
 import { Rebuilder } from '../../src/views/rebuilder.js';
-import { type Accounts, accountStreams, accountCatalog as catalog } from '@ordermill/eventing/testing';
+import { type Accounts, accountStreams, accountCatalog as catalog } from '@ordermill/testbed/eventing';
 
 /** A process that rebuilds views. Calls `onFold` before each stream is folded, with the number of earlier ones. */
 export const rebuilderOf = ({ database }: Accounts, onFold: (folded: number) => void = () => undefined) => {

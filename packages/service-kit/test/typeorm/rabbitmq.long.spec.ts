@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { defineEvent } from '@ordermill/contracts';
 import { Database } from '@ordermill/eventing/event-sourcing';
-import { Arrivals, createEmptyDatabase, untilWaiting, withChannel } from '@ordermill/eventing/testing';
+import { Arrivals, createEmptyDatabase, untilWaiting, withChannel } from '@ordermill/testbed/eventing';
 import { type PrivateRabbitmq, repository, skipWithoutRabbitmq, startRabbitmq, until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { z } from 'zod';

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { Arrivals, createEmptyDatabase } from '@ordermill/eventing/testing';
+import { Arrivals, createEmptyDatabase } from '@ordermill/testbed/eventing';
 import { repository, until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';

@@ -3,7 +3,7 @@ import Router from '@koa/router';
 import { defineEvent } from '@ordermill/contracts';
 import { PermanentError } from '@ordermill/eventing';
 import { Database } from '@ordermill/eventing/event-sourcing';
-import { Arrivals } from '@ordermill/eventing/testing';
+import { Arrivals } from '@ordermill/testbed/eventing';
 import { DomainError } from '@ordermill/kernel';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { expect } from 'chai';
 import pg from 'pg';
-import { type Accounts, credit, openAccounts } from '@ordermill/eventing/testing';
+import { type Accounts, credit, openAccounts } from '@ordermill/testbed/eventing';
 import { fillLog, progressOf, reaching, rebuilderOf, requestRebuild, truth } from '../support/rebuilding.js';
 
 const program = fileURLToPath(new URL('../support/rebuilding-program.js', import.meta.url));

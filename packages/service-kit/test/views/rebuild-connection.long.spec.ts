@@ -1,4 +1,4 @@
-import { type Accounts, openAccounts } from '@ordermill/eventing/testing';
+import { type Accounts, openAccounts } from '@ordermill/testbed/eventing';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';

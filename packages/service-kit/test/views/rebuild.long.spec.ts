@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { type Accounts, credit, openAccounts } from '@ordermill/eventing/testing';
+import { type Accounts, credit, openAccounts } from '@ordermill/testbed/eventing';
 import {
   cancelRebuild,
   fillLog,

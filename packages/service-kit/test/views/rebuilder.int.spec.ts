@@ -1,4 +1,4 @@
-import { accountCatalog as catalog, openAccounts } from '@ordermill/eventing/testing';
+import { accountCatalog as catalog, openAccounts } from '@ordermill/testbed/eventing';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import sinon from 'sinon';

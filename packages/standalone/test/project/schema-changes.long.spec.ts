@@ -1,5 +1,5 @@
 import type { Migration } from '@ordermill/eventing/event-sourcing';
-import { createEmptyDatabase } from '@ordermill/eventing/testing';
+import { createEmptyDatabase } from '@ordermill/testbed/eventing';
 import { createLogger, defineTypeOrmService, openDatabase } from '@ordermill/service-kit';
 import { expect } from 'chai';
 import pg from 'pg';

@@ -1,4 +1,4 @@
-import type { TcpProxy } from '@ordermill/eventing/testing';
+import type { TcpProxy } from '@ordermill/testbed/eventing';
 import {
   freePorts,
   isSharedLayout,

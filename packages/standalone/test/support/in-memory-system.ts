@@ -1,5 +1,5 @@
 import type { Catalog, CloudEvent, EventBus, Handlers, PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
-import { InMemoryStreams } from '@ordermill/eventing/testing';
+import { InMemoryStreams } from '@ordermill/testbed/eventing';
 import * as orders from '@ordermill/order-core';
 import * as payments from '@ordermill/payment-core';
 import { type Resolve, type ServiceModule, type Wiring, wireService } from '@ordermill/service-kit';

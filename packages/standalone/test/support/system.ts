@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { type ServiceName, serviceNames } from '@ordermill/contracts';
 import { defaultRetryPolicy, namesOf } from '@ordermill/eventing/event-sourcing';
-import { TcpProxy, testServerUrl } from '@ordermill/eventing/testing';
+import { TcpProxy, testServerUrl } from '@ordermill/testbed/eventing';
 import {
   type Environment,
   isSharedLayout,

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { Database, type Migration } from '@ordermill/eventing/event-sourcing';
-import { createEmptyDatabase } from '@ordermill/eventing/testing';
+import { createEmptyDatabase } from '@ordermill/testbed/eventing';
 import { gatewaySchema } from '@ordermill/gateway';
 import { orderModule, PlaceOrder } from '@ordermill/order-core';
 import { createLogger, defineTypeOrmService, openDatabase } from '@ordermill/service-kit';

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
-import { openTestDatabase } from '@ordermill/eventing/testing';
+import { openTestDatabase } from '@ordermill/testbed/eventing';
 import { DomainError, SystemClock } from '@ordermill/kernel';
 import { expect } from 'chai';
 import fc from 'fast-check';

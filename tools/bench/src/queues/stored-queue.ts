@@ -1,5 +1,5 @@
 import type { CloudEvent } from '@ordermill/eventing';
-import { withChannel } from '@ordermill/eventing/testing';
+import { withChannel } from '@ordermill/testbed/eventing';
 import { bindQueue, createEvents, publishRaw } from '../messages.js';
 import type { Bench } from '../run.js';
 import { ConsumerProcess } from './consumer-process.js';

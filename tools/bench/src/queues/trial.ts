@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defaultRetryPolicy } from '@ordermill/eventing/event-sourcing';
-import { withChannel } from '@ordermill/eventing/testing';
+import { withChannel } from '@ordermill/testbed/eventing';
 import type { Pool } from 'pg';
 import { reaches } from '../load.js';
 import type { Bench } from '../run.js';

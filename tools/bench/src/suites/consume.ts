@@ -1,5 +1,5 @@
 import { createProcessor, defaultRetryPolicy, RabbitMqEventBus } from '@ordermill/eventing/event-sourcing';
-import { InMemoryInbox, withChannel } from '@ordermill/eventing/testing';
+import { InMemoryInbox, withChannel } from '@ordermill/testbed/eventing';
 import { z } from 'zod';
 import { createEvents, publishRaw } from '../messages.js';
 import { type Bench, compare } from '../run.js';

@@ -12,7 +12,7 @@ import {
   Relay,
 } from '@ordermill/eventing/event-sourcing';
 import { fromPg } from '@ordermill/eventing/pg';
-import { withChannel } from '@ordermill/eventing/testing';
+import { withChannel } from '@ordermill/testbed/eventing';
 import type { ConfirmChannel, ConsumeMessage } from 'amqplib';
 import type { Pool } from 'pg';
 import { EntitySchema } from 'typeorm';

@@ -1,5 +1,5 @@
 import { RabbitMqEventBus } from '@ordermill/eventing/event-sourcing';
-import { withChannel } from '@ordermill/eventing/testing';
+import { withChannel } from '@ordermill/testbed/eventing';
 import { connect as connectManager } from 'amqp-connection-manager';
 import { Connection } from 'rabbitmq-client';
 import rascal from 'rascal';

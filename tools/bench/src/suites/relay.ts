@@ -1,6 +1,6 @@
 import { createEventing } from '@ordermill/eventing';
 import { fromPg } from '@ordermill/eventing/pg';
-import { withChannel } from '@ordermill/eventing/testing';
+import { withChannel } from '@ordermill/testbed/eventing';
 import { reaches } from '../load.js';
 import { bindQueue, createEvents, publishRaw } from '../messages.js';
 import { type Bench, compare } from '../run.js';

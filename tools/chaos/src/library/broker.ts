@@ -1,4 +1,4 @@
-import { withChannel } from '@ordermill/eventing/testing';
+import { withChannel } from '@ordermill/testbed/eventing';
 import type { PrivateRabbitmq } from '@ordermill/testbed';
 import type pg from 'pg';
 import { consumerService, type PlannedFault } from './faults.js';

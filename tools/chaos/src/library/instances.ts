@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { TcpProxy } from '@ordermill/eventing/testing';
+import type { TcpProxy } from '@ordermill/testbed/eventing';
 import { type Program, startProgram } from '@ordermill/testbed';
 import type { ClientName, Settings } from './instance/settings.js';
 import type { Transport } from './transports.js';

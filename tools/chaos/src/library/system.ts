@@ -1,6 +1,6 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { TcpProxy, urlThrough } from '@ordermill/eventing/testing';
+import { TcpProxy, urlThrough } from '@ordermill/testbed/eventing';
 import { type PrivatePostgres, type PrivateRabbitmq, startPostgres, startServers } from '@ordermill/testbed';
 import pg from 'pg';
 import type { Random } from '../random.js';

@@ -1,4 +1,4 @@
-import type { Passed } from '@ordermill/eventing/testing';
+import type { Passed } from '@ordermill/testbed/eventing';
 import type { BrokerFrame, DatabaseMessage, Traffic, WireMessage } from './frames.js';
 
 /** When the fault happens: before the message is passed on, or after it, or the message is lost. */

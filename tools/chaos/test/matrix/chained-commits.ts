@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { createEventing } from '@ordermill/eventing';
 import { fromPg } from '@ordermill/eventing/pg';
-import { TcpProxy, urlThrough } from '@ordermill/eventing/testing';
+import { TcpProxy, urlThrough } from '@ordermill/testbed/eventing';
 import { type Program, startProgram, until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';

@@ -1,4 +1,4 @@
-import type { Interceptor, Passed } from '@ordermill/eventing/testing';
+import type { Interceptor, Passed } from '@ordermill/testbed/eventing';
 
 interface AnyMessage {
   /** The same object for everything on one connection. */

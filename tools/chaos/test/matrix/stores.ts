@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { defaultRetryPolicy, namesOf } from '@ordermill/eventing/event-sourcing';
-import { withChannel } from '@ordermill/eventing/testing';
+import { withChannel } from '@ordermill/testbed/eventing';
 import { mainOf } from '@ordermill/testbed';
 import pg from 'pg';
 import { checkServices, type Finding, type FindingKind } from '../../src/checks.js';

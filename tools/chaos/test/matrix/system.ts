@@ -1,4 +1,4 @@
-import { TcpProxy, urlThrough } from '@ordermill/eventing/testing';
+import { TcpProxy, urlThrough } from '@ordermill/testbed/eventing';
 import { type Environment, type Exit, type Program, startProgram } from '@ordermill/testbed';
 import type { Finding } from '../../src/checks.js';
 import { withServiceDatabase } from '../../src/stored-state.js';

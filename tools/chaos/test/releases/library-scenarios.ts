@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { untilWaiting } from '@ordermill/eventing/testing';
+import { untilWaiting } from '@ordermill/testbed/eventing';
 import { eventually, until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import type pg from 'pg';

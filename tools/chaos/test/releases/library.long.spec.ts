@@ -1,4 +1,4 @@
-import { withChannel } from '@ordermill/eventing/testing';
+import { withChannel } from '@ordermill/testbed/eventing';
 import { eventually } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { inherit, olderReleases, previousRelease } from './dumps.js';

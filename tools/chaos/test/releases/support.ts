@@ -1,6 +1,6 @@
 import { serviceNames } from '@ordermill/contracts';
 import { defaultRetryPolicy, namesOf } from '@ordermill/eventing/event-sourcing';
-import { withChannel } from '@ordermill/eventing/testing';
+import { withChannel } from '@ordermill/testbed/eventing';
 import { type PrivateRabbitmq, skipWithoutRabbitmq, startRabbitmq, stopPrograms, stopTestPostgres } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { type QuickPostgres, startQuickPostgres } from '../support/postgres.js';

@@ -1,6 +1,6 @@
 import { mkdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
-import { createEmptyDatabase } from '@ordermill/eventing/testing';
+import { createEmptyDatabase } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import { fromCondaForge, ShellCommand } from '../../src/index.js';
 import { deliverOrder, env, shell } from '../support/newcomer.js';

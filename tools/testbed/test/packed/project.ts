@@ -70,7 +70,6 @@ export class Project {
       ...publishedPackages().flatMap(({ name, exports }) => (exports?.['.'] ? [name] : [])),
       '@ordermill/eventing/event-sourcing',
       '@ordermill/eventing/internal',
-      '@ordermill/eventing/testing',
     ];
     for (const project of ['esm', 'commonjs']) {
       await this.write(`${project}/program.ts`, program);

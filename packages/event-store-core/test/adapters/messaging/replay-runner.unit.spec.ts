@@ -1,4 +1,4 @@
-import { Arrivals } from '@ordermill/eventing/testing';
+import { Arrivals } from '@ordermill/testbed/eventing';
 import { withFakeTime } from '@ordermill/testbed/unit';
 import { expect } from 'chai';
 import { ReplayRunner } from '../../../src/adapters/messaging/replay-runner.js';

@@ -1,5 +1,5 @@
 import { dataSchemaOf, InProcessEventBus, type Processor, Relay } from '@ordermill/eventing/event-sourcing';
-import { Arrivals, InMemoryDeadLetterStore } from '@ordermill/eventing/testing';
+import { Arrivals, InMemoryDeadLetterStore } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import { anEvent, everything, type OpenArchive, openArchive, subject } from '../../support/archives.js';
 import { aReplay } from '../../support/replays.js';

@@ -1,8 +1,8 @@
 import { until } from '@ordermill/testbed';
+import { withChannel } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import { listSchedules, runScheduleNow } from '../../../src/event-sourcing/internal.js';
 import { RetryAfter } from '../../../src/index.js';
-import { withChannel } from '../../../src/testing/index.js';
 import { gate, Services, transports } from '../../support/services.js';
 import { start, stored, writeTime, yearly, yearlyRun } from './report-schedule.js';
 

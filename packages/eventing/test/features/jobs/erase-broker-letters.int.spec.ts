@@ -1,6 +1,6 @@
+import { withChannel } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import { PermanentError } from '../../../src/index.js';
-import { withChannel } from '../../../src/testing/index.js';
 import { Services, subjects } from '../../support/services.js';
 
 describe('erase with dead letters in RabbitMQ', () => {

@@ -1,11 +1,11 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { until } from '@ordermill/testbed';
+import { withChannel } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import { type CloudEvent, PermanentError } from '../../../src/index.js';
 import { planReplay } from '../../../src/features/replays/replay.js';
 import { listReplays, storeReplay } from '../../../src/features/replays/replay-rows.js';
-import { withChannel } from '../../../src/testing/index.js';
 import { removeConsumer } from '../../../src/features.js';
 import { findRoute } from '../../../src/features/replays/recipients.js';
 import { countOf, Services, subjects, textOf, transports, writeEffect } from '../../support/services.js';

@@ -1,17 +1,12 @@
+import { Arrivals, type DeadLetter, InMemoryDeadLetterStore, testEvent } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import fc from 'fast-check';
 import { InProcessEventBus, type Processor } from '../../../src/event-sourcing/index.js';
 import { matchesTopic } from '../../../src/core/topics.js';
 import { InProcessQueue } from '../../../src/transports/in-process/queue.js';
 import { DeadLetterStore } from '../../../src/core/ports.js';
-import { testEvent } from '../../../src/testing/conformance/fixtures.js';
-import {
-  Arrivals,
-  type BusHarness,
-  type DeadLetter,
-  eventBusConformance,
-  InMemoryDeadLetterStore,
-} from '../../../src/testing/index.js';
+import type { BusHarness } from '../conformance/fixtures.js';
+import { eventBusConformance } from '../conformance/suite.js';
 
 const harness: BusHarness = {
   broker: 'none',

@@ -1,6 +1,6 @@
 import { until } from '@ordermill/testbed';
+import { withChannel } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
-import { withChannel } from '../../../src/testing/index.js';
 import { countOf, gate, Services, subjects, textOf, writeEffect } from '../../support/services.js';
 
 describe("The change from broker: 'postgres' to RabbitMQ", () => {

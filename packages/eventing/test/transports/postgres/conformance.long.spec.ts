@@ -1,10 +1,12 @@
 import { rm } from 'node:fs/promises';
 import { randomUUID } from 'node:crypto';
 import { type PrivatePostgres, startPostgres, temporaryDirectory, until } from '@ordermill/testbed';
+import { Arrivals, type DeadLetter, TcpProxy } from '@ordermill/testbed/eventing';
 import pg from 'pg';
 import { fromPg } from '../../../src/clients/pg.js';
 import { migrateDatabase } from '../../../src/postgres/migrate.js';
-import { Arrivals, type BusHarness, type DeadLetter, eventBusConformance, TcpProxy } from '../../../src/testing/index.js';
+import type { BusHarness } from '../conformance/fixtures.js';
+import { eventBusConformance } from '../conformance/suite.js';
 import { PostgresBus } from '../../../src/transports/postgres/bus.js';
 import { storeCopies } from '../../../src/transports/postgres/copies.js';
 import { bindQueues } from '../../../src/transports/postgres/queues.js';

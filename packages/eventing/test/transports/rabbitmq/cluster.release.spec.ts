@@ -1,8 +1,9 @@
 import { randomUUID } from 'node:crypto';
+import { testEvent } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import { type ClusterNode, type PrivateCluster, programOrSkip, startCluster } from '@ordermill/testbed';
 import { namesOf, RabbitMqEventBus } from '../../../src/event-sourcing/index.js';
-import { publishSurely, serve, testEvent } from '../../../src/testing/conformance/fixtures.js';
+import { publishSurely, serve } from '../conformance/fixtures.js';
 
 interface Queue {
   readonly name: string;

@@ -1,15 +1,8 @@
 import { randomUUID } from 'node:crypto';
+import { Arrivals, type DeadLetter, TcpProxy, urlThrough, withChannel } from '@ordermill/testbed/eventing';
 import { namesOf, RabbitMqEventBus } from '../../../src/event-sourcing/index.js';
-import {
-  Arrivals,
-  type BrokerUnderTest,
-  type BusHarness,
-  type DeadLetter,
-  eventBusConformance,
-  TcpProxy,
-  urlThrough,
-  withChannel,
-} from '../../../src/testing/index.js';
+import type { BrokerUnderTest, BusHarness } from '../conformance/fixtures.js';
+import { eventBusConformance } from '../conformance/suite.js';
 import { peek, privateRabbitmq, type RabbitmqNode } from '../../support/rabbitmq.js';
 
 /**

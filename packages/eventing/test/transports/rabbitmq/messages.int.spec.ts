@@ -1,9 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { Arrivals, testEvent, untilWaiting, withChannel } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import type { Processor } from '../../../src/event-sourcing/index.js';
 import type { Outcome } from '../../../src/core/ports.js';
-import { testEvent } from '../../../src/testing/conformance/fixtures.js';
-import { Arrivals, untilWaiting, withChannel } from '../../../src/testing/index.js';
 import { peek, rabbitmqBuses } from '../../support/rabbitmq.js';
 
 const failure = { reason: 'exhausted', error: 'Error: no', stack: 'Error: no\n  at home', tries: 3 } as const;

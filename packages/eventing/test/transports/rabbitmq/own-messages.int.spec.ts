@@ -1,8 +1,7 @@
 import { until } from '@ordermill/testbed';
+import { message, withChannel } from '@ordermill/testbed/eventing';
 import type { Options } from 'amqplib';
 import { expect } from 'chai';
-import { message } from '../../../src/testing/accounts.js';
-import { withChannel } from '../../../src/testing/index.js';
 import { RabbitMqEventBus, type RabbitMqOptions } from '../../../src/transports/rabbitmq/bus.js';
 import { checkProperties } from '../../../src/transports/rabbitmq/fields.js';
 import { senderHeaders } from '../../../src/transports/rabbitmq/messages.js';

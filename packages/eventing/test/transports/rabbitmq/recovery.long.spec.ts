@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import { until } from '@ordermill/testbed';
+import { Arrivals, TcpProxy, testEvents, urlThrough, withChannel } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import { RabbitMqEventBus } from '../../../src/transports/rabbitmq/bus.js';
 import type { Topology } from '../../../src/transports/rabbitmq/topology.js';
-import { publishSurely, serve, testEvents } from '../../../src/testing/conformance/fixtures.js';
-import { Arrivals, TcpProxy, urlThrough, withChannel } from '../../../src/testing/index.js';
+import { publishSurely, serve } from '../conformance/fixtures.js';
 import { privateRabbitmq, type RabbitmqNode } from '../../support/rabbitmq.js';
 
 describe('RabbitMqEventBus after a loss on the broker', () => {

@@ -1,13 +1,13 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { until } from '@ordermill/testbed';
+import { Arrivals, testEvent, testEvents, untilWaiting, urlThrough, withChannel } from '@ordermill/testbed/eventing';
 import { connect } from 'amqplib';
 import { expect } from 'chai';
 import { stub, useFakeTimers } from 'sinon';
 import type { Processor } from '../../../src/event-sourcing/index.js';
 import type { Outcome } from '../../../src/core/ports.js';
-import { Gate, publishSurely, serve, testEvent, testEvents } from '../../../src/testing/conformance/fixtures.js';
-import { Arrivals, untilWaiting, urlThrough, withChannel } from '../../../src/testing/index.js';
+import { Gate, publishSurely, serve } from '../conformance/fixtures.js';
 import { connectToBroker } from '../../../src/transports/rabbitmq/connect.js';
 import { outcomesOf, rabbitmqBuses } from '../../support/rabbitmq.js';
 

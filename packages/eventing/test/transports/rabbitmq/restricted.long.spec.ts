@@ -5,11 +5,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { freePort, type PrivateRabbitmq, programOrSkip, startRabbitmq } from '@ordermill/testbed';
+import { Arrivals, testEvent, testEvents, withChannel } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import { RabbitMqEventBus, type RabbitMqOptions } from '../../../src/transports/rabbitmq/bus.js';
 import { connectToBroker } from '../../../src/transports/rabbitmq/connect.js';
-import { serve, testEvent, testEvents } from '../../../src/testing/conformance/fixtures.js';
-import { Arrivals, withChannel } from '../../../src/testing/index.js';
+import { serve } from '../conformance/fixtures.js';
 import { outcomesOf } from '../../support/rabbitmq.js';
 
 const password = 'grü,n/€';

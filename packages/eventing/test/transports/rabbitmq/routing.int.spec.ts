@@ -1,11 +1,10 @@
 import { until } from '@ordermill/testbed';
+import { testEvent, testEvents, withChannel } from '@ordermill/testbed/eventing';
 import { connect } from 'amqplib';
 import { expect } from 'chai';
 import type { CloudEvent } from '../../../src/index.js';
 import type { EncodedMessage } from '../../../src/transports/rabbitmq/encode.js';
 import { Declaration } from '../../../src/transports/rabbitmq/declaration.js';
-import { testEvent, testEvents } from '../../../src/testing/conformance/fixtures.js';
-import { withChannel } from '../../../src/testing/index.js';
 import { outcomesOf, peek, rabbitmqBuses } from '../../support/rabbitmq.js';
 import { Services, writeEffect } from '../../support/services.js';
 

@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto';
+import { Arrivals, testEvent, untilWaiting, withChannel } from '@ordermill/testbed/eventing';
 import type { Options } from 'amqplib';
 import { expect } from 'chai';
 import type { Processor } from '../../../src/event-sourcing/index.js';
 import type { Outcome } from '../../../src/core/ports.js';
-import { publishSurely, testEvent } from '../../../src/testing/conformance/fixtures.js';
-import { Arrivals, untilWaiting, withChannel } from '../../../src/testing/index.js';
+import { publishSurely } from '../conformance/fixtures.js';
 import { rabbitmqBuses } from '../../support/rabbitmq.js';
 
 const failure = { reason: 'exhausted', error: 'Error: no', stack: '', tries: 1 } as const;

@@ -1,6 +1,6 @@
 import type { OrderListQuery } from '@ordermill/contracts';
 import type { Database } from '@ordermill/eventing/event-sourcing';
-import { openTestDatabase } from '@ordermill/eventing/testing';
+import { openTestDatabase } from '@ordermill/testbed/eventing';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';

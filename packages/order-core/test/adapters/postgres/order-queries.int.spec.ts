@@ -1,5 +1,5 @@
 import type { OrderListQuery, OrderStatus } from '@ordermill/contracts';
-import { openTestDatabase } from '@ordermill/eventing/testing';
+import { openTestDatabase } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import { PostgresOrderQueries } from '../../../src/adapters/postgres/order-queries.js';
 import { PostgresOrderRepository } from '../../../src/adapters/postgres/order-repository.js';

@@ -1,5 +1,5 @@
 import { type CloudEvent, dataSchemaOf, InProcessEventBus } from '@ordermill/eventing/event-sourcing';
-import { InMemoryDeadLetterStore, openTestDatabase } from '@ordermill/eventing/testing';
+import { InMemoryDeadLetterStore, openTestDatabase } from '@ordermill/testbed/eventing';
 import { wireService } from '@ordermill/service-kit';
 import { expect } from 'chai';
 import { OrderRepository } from '../../../src/application/ports/repositories.js';

@@ -1,4 +1,4 @@
-import { InMemoryStreams } from '@ordermill/eventing/testing';
+import { InMemoryStreams } from '@ordermill/testbed/eventing';
 import { DomainError, SystemClock } from '@ordermill/kernel';
 import { withFakeTime } from '@ordermill/testbed/unit';
 import { expect } from 'chai';

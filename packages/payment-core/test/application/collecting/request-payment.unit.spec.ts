@@ -1,4 +1,4 @@
-import { InMemoryStreams } from '@ordermill/eventing/testing';
+import { InMemoryStreams } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import { EndPayment } from '../../../src/application/collecting/end-payment.js';
 import { RequestPayment } from '../../../src/application/collecting/request-payment.js';

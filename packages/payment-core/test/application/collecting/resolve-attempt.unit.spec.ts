@@ -1,4 +1,4 @@
-import { InMemoryStreams } from '@ordermill/eventing/testing';
+import { InMemoryStreams } from '@ordermill/testbed/eventing';
 import { SystemClock } from '@ordermill/kernel';
 import { expect } from 'chai';
 import sinon from 'sinon';

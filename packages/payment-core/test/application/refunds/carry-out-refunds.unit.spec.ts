@@ -1,5 +1,5 @@
 import type { EventData } from '@ordermill/contracts';
-import { InMemoryStreams } from '@ordermill/eventing/testing';
+import { InMemoryStreams } from '@ordermill/testbed/eventing';
 import { SystemClock } from '@ordermill/kernel';
 import { propertyRuns } from '@ordermill/testbed/unit';
 import { expect } from 'chai';

@@ -1,4 +1,4 @@
-import { InMemoryStreams } from '@ordermill/eventing/testing';
+import { InMemoryStreams } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import { recordPage, startCheckout } from '../../../src/domain/collecting/checkout.js';
 import type { WaiverLimits } from '../../../src/domain/collecting/waiver.js';

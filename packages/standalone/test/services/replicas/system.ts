@@ -1,4 +1,4 @@
-import type { TcpProxy } from '@ordermill/eventing/testing';
+import type { TcpProxy } from '@ordermill/testbed/eventing';
 import { startProxy, startSystem, type TestSystem, type TestSystemOptions } from '../../support/system.js';
 import { startStorefront, type Storefront } from '../../webhooks/storefront.js';
 

@@ -1,6 +1,6 @@
 import { serviceNames } from '@ordermill/contracts';
 import { defaultRetryPolicy, namesOf } from '@ordermill/eventing/event-sourcing';
-import type { TcpProxy } from '@ordermill/eventing/testing';
+import type { TcpProxy } from '@ordermill/testbed/eventing';
 import { until } from '@ordermill/testbed';
 import { connect } from 'amqplib';
 import { expect } from 'chai';

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
-import type { TcpProxy } from '@ordermill/eventing/testing';
+import type { TcpProxy } from '@ordermill/testbed/eventing';
 import { atEnd } from '../../support/clean-up.js';
 import { startProxy, startSystem, type TestSystem, type TestSystemOptions } from '../../support/system.js';
 

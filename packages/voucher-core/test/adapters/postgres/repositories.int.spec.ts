@@ -1,4 +1,4 @@
-import { openTestDatabase } from '@ordermill/eventing/testing';
+import { openTestDatabase } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import { PostgresVoucherRepository } from '../../../src/adapters/postgres/repositories.js';
 import { PostgresVoucherQueries } from '../../../src/adapters/postgres/voucher-queries.js';

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { AllVouchersQuery } from '@ordermill/contracts';
 import type { Database } from '@ordermill/eventing/event-sourcing';
-import { openTestDatabase } from '@ordermill/eventing/testing';
+import { openTestDatabase } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import { PostgresVoucherQueries, PostgresVoucherUses } from '../../../src/adapters/postgres/voucher-queries.js';
 import { PostgresVoucherReports } from '../../../src/adapters/postgres/voucher-reports.js';

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { RabbitMqEventBus } from '@ordermill/eventing/event-sourcing';
-import { createEmptyDatabase, TcpProxy } from '@ordermill/eventing/testing';
+import { createEmptyDatabase, TcpProxy } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import pg from 'pg';
 import { freePorts, type PrivateRabbitmq, ShellCommand, skipWithoutRabbitmq, until } from '../../../src/index.js';

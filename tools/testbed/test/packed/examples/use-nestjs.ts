@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { createEmptyDatabase } from '@ordermill/eventing/testing';
+import { createEmptyDatabase } from '@ordermill/testbed/eventing';
 import { repository, ShellCommand } from '../../../src/index.js';
 
 export const example = join(repository, 'examples/nest-accounts');

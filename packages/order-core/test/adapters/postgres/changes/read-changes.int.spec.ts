@@ -1,5 +1,5 @@
 import { beginning, type Database, type LogCursor } from '@ordermill/eventing/event-sourcing';
-import { openTestDatabase } from '@ordermill/eventing/testing';
+import { openTestDatabase } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import { changesOf, readChangesOf } from '../../../../src/adapters/postgres/changes/read-changes.js';
 import type { ChangePage, OrderChange } from '../../../../src/application/ports/order-changes.js';

@@ -1,5 +1,5 @@
 import type { Database } from '@ordermill/eventing/event-sourcing';
-import { openTestDatabase } from '@ordermill/eventing/testing';
+import { openTestDatabase } from '@ordermill/testbed/eventing';
 import { SystemClock } from '@ordermill/kernel';
 import { SimulatedGateway } from '../../../../src/adapters/gateways/simulated/gateway.js';
 import { Card, paymentModule } from '../../../../src/index.js';

@@ -1,7 +1,6 @@
 import { EventEmitter, once } from 'node:events';
-import { groupBy } from '../core/collections.js';
-import type { CloudEvent } from '../core/event.js';
-import { DeadLetterStore, type Failure, Inbox } from '../core/ports.js';
+import { type CloudEvent, DeadLetterStore, type Failure, Inbox } from '@ordermill/eventing/event-sourcing';
+import { groupBy } from '@ordermill/eventing/internal';
 
 /** A list that a test can wait for. */
 export class Arrivals<Item> {

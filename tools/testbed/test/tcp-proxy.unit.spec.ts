@@ -1,7 +1,7 @@
 import { EventEmitter, once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { expect } from 'chai';
-import { Arrivals, type Interceptor, TcpProxy } from '../../src/testing/index.js';
+import { Arrivals, type Interceptor, TcpProxy } from '../src/eventing/index.js';
 
 describe('TcpProxy', () => {
   const open: { readonly sockets: Set<Socket>; readonly proxies: Set<TcpProxy> } = { sockets: new Set(), proxies: new Set() };

@@ -1,7 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import { EntitySchema, type MigrationInterface, type QueryRunner } from 'typeorm';
-import { type Catalog, type CloudEvent, EventSourcedRepository, type Projected, projectionOf } from '../event-sourcing/index.js';
-import type { Schema } from '../core/validation.js';
+import {
+  type Catalog,
+  type CloudEvent,
+  EventSourcedRepository,
+  type Projected,
+  projectionOf,
+} from '@ordermill/eventing/event-sourcing';
 import { openTestDatabase } from './test-database.js';
 
 /** A small event-sourced service: accounts with a balance, a view and a timer. */
@@ -17,7 +22,7 @@ interface AccountRow {
   readonly balance: number;
 }
 
-const numberIn = (name: string): Schema => ({
+const numberIn = (name: string): Catalog[string]['data'] => ({
   '~standard': {
     version: 1,
     vendor: 'ordermill',
@@ -28,7 +33,7 @@ const numberIn = (name: string): Schema => ({
   },
 });
 
-export const catalog: Catalog = {
+export const accountCatalog: Catalog = {
   'account.credited': {
     type: 'account.credited',
     source: '/account',
@@ -87,7 +92,7 @@ export const credit = (amount: number, remindAt?: string): Credited => ({
 
 /** Opens the service on a new database, or a replica of it on the database `replicaOf`. */
 export const openAccounts = async (replicaOf?: string) => {
-  const schema = { catalog, projections: [projectionOf(accountStreams)], migrations: [Accounts1764000900000] };
+  const schema = { catalog: accountCatalog, projections: [projectionOf(accountStreams)], migrations: [Accounts1764000900000] };
   const { name, database, unitOfWork } = await openTestDatabase(schema, replicaOf);
   const accounts = new EventSourcedRepository(unitOfWork, accountStreams);
   const balances = () =>

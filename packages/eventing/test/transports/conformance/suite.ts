@@ -1,21 +1,10 @@
 import { deepStrictEqual, ok, rejects, strictEqual } from 'node:assert/strict';
 import { setTimeout as sleep, setImmediate as turn } from 'node:timers/promises';
-import { groupBy } from '../../core/collections.js';
-import type { Outcome, Processor } from '../../core/ports.js';
-import { Arrivals } from '../in-memory.js';
+import { Arrivals, testEvent, testEvents, type TestType } from '@ordermill/testbed/eventing';
+import { groupBy } from '../../../src/core/collections.js';
+import type { Outcome, Processor } from '../../../src/core/ports.js';
+import { type BusHarness, type BusUnderTest, Gate, type OpenBus, publishSurely, serve, testPolicy } from './fixtures.js';
 import { broker, brokerless, failure, poison } from './failures.js';
-import {
-  type BusHarness,
-  type BusUnderTest,
-  Gate,
-  type OpenBus,
-  publishSurely,
-  serve,
-  testEvent,
-  testEvents,
-  testPolicy,
-  type TestType,
-} from './fixtures.js';
 
 /** Defines the mocha tests that every EventBus must pass. The harness opens a bus for each test. */
 export const eventBusConformance = (name: string, harness: BusHarness): void => {

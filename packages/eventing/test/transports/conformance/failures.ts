@@ -1,9 +1,10 @@
 import { deepStrictEqual, ok, strictEqual } from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { DomainError } from '@ordermill/kernel';
-import { encodeEvent } from '../../core/codec.js';
-import type { CloudEvent } from '../../core/event.js';
-import { type BrokerUnderTest, Gate, type OpenBus, publishSurely, serve, testEvent, testEvents, testPolicy } from './fixtures.js';
+import { testEvent, testEvents } from '@ordermill/testbed/eventing';
+import { encodeEvent } from '../../../src/core/codec.js';
+import type { CloudEvent } from '../../../src/core/event.js';
+import { type BrokerUnderTest, Gate, type OpenBus, publishSurely, serve, testPolicy } from './fixtures.js';
 
 // A broker counts whole milliseconds, and a Node timer may fire a fraction of a millisecond early.
 const clockGranularityMs = 1;

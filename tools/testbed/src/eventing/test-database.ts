@@ -1,10 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import pg from 'pg';
-import { Database } from '../event-sourcing/database.js';
-import type { Projection } from '../event-sourcing/event-sourced-repository.js';
-import type { Migration } from '../event-sourcing/migrations.js';
-import { PostgresUnitOfWork } from '../event-sourcing/unit-of-work.js';
-import type { Catalog } from '../core/event.js';
+import { type Catalog, Database, type Migration, PostgresUnitOfWork, type Projection } from '@ordermill/eventing/event-sourcing';
 
 interface Schema {
   readonly catalog: Catalog;

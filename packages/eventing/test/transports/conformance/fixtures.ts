@@ -1,10 +1,8 @@
-import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Catalog, type CloudEvent, dataSchemaOf } from '../../core/event.js';
-import type { EventBus, Outcome, Processor, Receiver, RetryPolicy } from '../../core/ports.js';
-import type { Schema } from '../../core/validation.js';
-import { createProcessor } from '../../engine/processor.js';
-import { Arrivals, type DeadLetter, InMemoryInbox } from '../in-memory.js';
+import { Arrivals, type DeadLetter, InMemoryInbox, testCatalog } from '@ordermill/testbed/eventing';
+import type { CloudEvent } from '../../../src/core/event.js';
+import type { EventBus, Outcome, Processor, Receiver, RetryPolicy } from '../../../src/core/ports.js';
+import { createProcessor } from '../../../src/engine/processor.js';
 
 /** An empty bus for one test. */
 export interface BusUnderTest {
@@ -105,47 +103,6 @@ export class Gate {
     await this.opened;
   }
 }
-
-const types = ['shop.opened', 'shop.closed', 'stock.moved', 'stock.item.counted', 'day.ended'] as const;
-export type TestType = (typeof types)[number];
-
-const numbered: Schema = {
-  '~standard': {
-    version: 1,
-    vendor: 'ordermill',
-    validate: (value) =>
-      Number.isInteger((value as { readonly n?: unknown } | null)?.n)
-        ? { value }
-        : { issues: [{ message: 'must be an integer', path: ['n'] }] },
-  },
-};
-
-export const testCatalog: Catalog = Object.fromEntries(
-  types.map((type) => [type, { type, source: '/test', version: 1, data: numbered, upcasters: {}, consumers: [] }]),
-);
-
-export const testEvent = (type: TestType, subject: string, n: number): CloudEvent<{ readonly n: number }> => {
-  const id = randomUUID();
-  return {
-    specversion: '1.0',
-    id,
-    source: '/test',
-    type,
-    subject,
-    time: new Date().toISOString(),
-    datacontenttype: 'application/json',
-    dataschema: dataSchemaOf(type, 1),
-    data: { n },
-    correlationid: id,
-    sequence: String(n),
-  };
-};
-
-/** `count` events, distributed over the subjects and numbered from 0 within each subject. */
-export const testEvents = (count: number, subjects: number): readonly CloudEvent[] =>
-  Array.from({ length: count }, (_, index) =>
-    testEvent('stock.moved', `subject-${index % subjects}`, Math.floor(index / subjects)),
-  );
 
 const pauseMs = 20;
 
