@@ -39,7 +39,7 @@ export const updateLibrary = (page) => {
 };
 
 /**
- * The file of each name that an entry exports. Paths begin below eventing/src. The deprecated aliases come by `export *`, and are left out.
+ * The file of each name that an entry exports. Paths begin below eventing/src.
  * @type {(entry: string) => Map<string, string>}
  */
 export const namedExports = (entry) =>
