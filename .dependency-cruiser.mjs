@@ -21,7 +21,7 @@ const layers = [
     name: 'driven-adapters-do-not-import-driving-ones',
     comment:
       'An adapter that implements a port must not depend on routes or handlers. Move the shared code to the domain or to a port.',
-    from: { path: '^packages/([^/]+-core)/src/adapters/', pathNot: '/adapters/(?:http|messaging|legacy)/' },
+    from: { path: '^packages/([^/]+-core)/src/adapters/', pathNot: '/adapters/(?:http|messaging)/' },
     to: { path: '^packages/$1/src/adapters/(?:http|messaging)/' },
   },
   {
@@ -29,16 +29,6 @@ const layers = [
     comment: 'Routes and handlers reach the database through a use case or a port. Bind the adapter in the module.',
     from: { path: '^packages/([^/]+-core)/src/adapters/(?:http|messaging)/' },
     to: { path: ['^packages/$1/src/adapters/postgres/', npm('pg', '@types/pg', 'typeorm')] },
-  },
-  {
-    name: 'order-core-applies-legacy-at-its-entries',
-    comment: 'A use case must be readable without the code for earlier releases. Apply that code in the module or the index.',
-    from: {
-      path: '^packages/order-core/src/(?:domain|application|adapters)/',
-      // operations.ts is the package's second entry.
-      pathNot: ['/legacy/', '/adapters/postgres/operations\\.ts$'],
-    },
-    to: { path: '^packages/order-core/src/.*/legacy/' },
   },
   {
     name: 'adapters-do-not-import-modules',

@@ -20,7 +20,6 @@ export const probes = [
   probe('driven-adapters-do-not-import-driving-ones', 'voucher-core/src/adapters/postgres', ['../http/routes.js']),
   probe('driven-adapters-do-not-import-driving-ones', 'voucher-core/src/adapters/policy', ['../messaging/timers.js']),
   probe('driving-adapters-do-not-import-postgres', 'voucher-core/src/adapters/messaging', ['../postgres/repositories.js']),
-  probe('order-core-applies-legacy-at-its-entries', 'order-core/src/application', ['./legacy/use-cases.js']),
   probe('adapters-do-not-import-modules', 'order-core/src/adapters', ['../order.module.js']),
   probe('only-service-kit-uses-inversify', 'wired/src', ['inversify'], {
     'packages/wired/package.json': '{ "name": "@ordermill/wired", "dependencies": { "inversify": "*" } }\n',

@@ -3,12 +3,12 @@ import { EventBus, PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing
 import { Clock, IdGenerator } from '@ordermill/kernel';
 import { defineService, retentionSettings, together } from '@ordermill/service-kit';
 import { eventStoreRoutes } from './adapters/http/routes.js';
-import { UnappliedEvents } from './adapters/legacy/unapplied-events.js';
 import { ReplayRunner } from './adapters/messaging/replay-runner.js';
 import { ArchiveInbox } from './adapters/postgres/archive-inbox.js';
 import { PostgresEventArchive } from './adapters/postgres/event-archive.js';
 import { migrations } from './adapters/postgres/migrations/index.js';
 import { PostgresReplays } from './adapters/postgres/replays.js';
+import { UnappliedEvents } from './adapters/postgres/unapplied-events.js';
 import { EventBusQueues } from './adapters/queues/event-bus-queues.js';
 import { AppendEvent } from './application/append-event.js';
 import { InboxRetention, ManageReplays } from './application/manage-replays.js';

@@ -1,10 +1,6 @@
-export { LiveUpdates } from './adapters/legacy/released-adapters.js';
 export { GuardedOrderPolicy } from './adapters/policy/guarded-order-policy.js';
-export { timersAfter } from './adapters/postgres/follow-up-timers.js';
-export { PostgresTimeline } from './adapters/postgres/timeline.js';
-export type { CancelCustomerOrder, CancelOrderInput } from './application/cancel-order.js';
-export type { ChangeTrackingInput, SendParcelInput, ShipmentInput } from './application/fulfil-order.js';
-export { CancelOrder, FulfilOrder, ManageOrder, PlaceOrder } from './application/legacy/use-cases.js';
+export { type CancelCustomerOrder, CancelOrder, type CancelOrderInput } from './application/cancel-order.js';
+export { type ChangeTrackingInput, FulfilOrder, type SendParcelInput, type ShipmentInput } from './application/fulfil-order.js';
 export type {
   AddNoteInput,
   CancelItemsInput,
@@ -16,8 +12,9 @@ export type {
   ReceiveReturnInput,
   ReleaseOrderInput,
 } from './application/manage-order.js';
-export type { PlaceOrderInput } from './application/place-order.js';
-export { PaymentSummaries, Timeline } from './application/ports/history.js';
+export { ManageOrder } from './application/manage-order.js';
+export { PlaceOrder, type PlaceOrderInput } from './application/place-order.js';
+export { Notes, PaymentSummaries, Timeline } from './application/ports/history.js';
 export { OrderPolicy, type OrderToCheck, type OrderToShip } from './application/ports/order-policy.js';
 export { OrderQueries, OrderRepository } from './application/ports/repositories.js';
 export { type ListOrdersInput, type ReadCustomerOrders, type ReadOrderInput, ReadOrders } from './application/read-orders.js';

@@ -4,8 +4,6 @@ import { Clock, IdGenerator, Warnings } from '@ordermill/kernel';
 import { defineService, together } from '@ordermill/service-kit';
 import { LiveUpdates } from './adapters/http/live/live-updates.js';
 import { orderRoutes } from './adapters/http/routes.js';
-import { formerPersonalColumns } from './adapters/legacy/older-databases.js';
-import { withReleasedClasses } from './adapters/legacy/released-classes.js';
 import { approvalCatalog, approvalSubscriptions } from './adapters/messaging/approvals.js';
 import { orderSubscriptions } from './adapters/messaging/subscriptions.js';
 import { orderTimers } from './adapters/messaging/timers.js';
@@ -17,17 +15,17 @@ import { internalEventData, PostgresNotes } from './adapters/postgres/notes.js';
 import { otherStreams } from './adapters/postgres/operations.js';
 import { PostgresOrderQueries } from './adapters/postgres/order-queries.js';
 import { PostgresOrderRepository } from './adapters/postgres/order-repository.js';
-import { orderStreams } from './adapters/postgres/order-view.js';
+import { formerPersonalColumns, orderStreams } from './adapters/postgres/order-view.js';
 import { PostgresPaymentSummaries } from './adapters/postgres/payment-summaries.js';
 import { OrderKeys, outdateAllKeys, WrittenOrderKeys } from './adapters/postgres/search/order-keys.js';
 import { PostgresTimeline } from './adapters/postgres/timeline.js';
+import { UnheldLostDisputes } from './adapters/postgres/unheld-lost-disputes.js';
 import { CancelOrder } from './application/cancel-order.js';
 import { FollowApproval } from './application/follow-approval.js';
 import { FollowDispute } from './application/follow-dispute.js';
 import { FollowPayment } from './application/follow-payment.js';
 import { FollowVoucher } from './application/follow-voucher.js';
 import { FulfilOrder } from './application/fulfil-order.js';
-import { AdvanceOrder } from './application/legacy/advance-order.js';
 import { ManageOrder } from './application/manage-order.js';
 import { OrderSteps } from './application/order-steps.js';
 import { PlaceOrder } from './application/place-order.js';
@@ -37,9 +35,9 @@ import { OrderQueries, OrderRepository } from './application/ports/repositories.
 import { ReadOrders } from './application/read-orders.js';
 import { ShipOrder } from './application/ship-order.js';
 import { Approvers, FulfilmentDelays, ShopRules } from './domain/rules.js';
-import { type OrderSettings, orderSettings } from './settings.js';
+import { orderSettings } from './settings.js';
 
-export const plainOrderModule = defineService<OrderSettings>({
+export const orderModule = defineService({
   name: 'order',
   catalog: { ...catalog, ...defineInternalEvents('/order', internalEventData) },
   settings: orderSettings,
@@ -51,7 +49,7 @@ export const plainOrderModule = defineService<OrderSettings>({
   wire: ({ use, provide, value }, settings) => {
     // Settings
     value(FulfilmentDelays, { dispatch: settings.DISPATCH_DELAY_MS, delivery: settings.DELIVERY_DELAY_MS });
-    value(ShopRules, { placement: settings.ORDER_PLACEMENT ?? 'customer', fulfilment: settings.FULFILMENT ?? 'timer' });
+    value(ShopRules, { placement: settings.ORDER_PLACEMENT, fulfilment: settings.FULFILMENT });
     value(Approvers, { names: settings.ORDER_APPROVALS ?? [] });
 
     // Ports and their adapters
@@ -76,14 +74,13 @@ export const plainOrderModule = defineService<OrderSettings>({
     use(FollowVoucher, OrderSteps, CancelOrder);
     use(FollowApproval, OrderSteps, ApprovalAnswers);
     use(OrderSteps, OrderRepository, Clock);
-    // This subclass also keeps back the goods of an order that lost a dispute under an earlier release, and has the methods that a team's
-    // subclass of `FulfilOrder` may call.
-    provide(ShipOrder, AdvanceOrder, OrderRepository, Clock, ShopRules, PaymentSummaries);
+    use(ShipOrder, OrderRepository, Clock, ShopRules);
 
     // Parts of the adapters
     use(OrderKeys, Database, PaymentSummaries);
     use(LiveUpdates, PostgresOrderChanges);
     use(PostgresOrderChanges, PostgresUnitOfWork);
+    use(UnheldLostDisputes, Database, PaymentSummaries, OrderSteps);
   },
 
   adapters: (get) => ({
@@ -91,6 +88,7 @@ export const plainOrderModule = defineService<OrderSettings>({
     handlers: { ...orderSubscriptions(get), ...approvalSubscriptions(get) },
     timers: orderTimers(get),
     background: together(get(LiveUpdates), get(OrderKeys)),
+    prepare: () => get(UnheldLostDisputes).hold(),
   }),
 
   reader: {
@@ -105,7 +103,3 @@ export const plainOrderModule = defineService<OrderSettings>({
     },
   },
 });
-
-// To keep programs for earlier releases working, `withReleasedClasses` binds the exported subclasses of four use cases and of `LiveUpdates`, and
-// wraps the repository and the timeline. Every shop runs those subclasses, with the dependencies that `wire` lists.
-export const orderModule = withReleasedClasses(plainOrderModule);

@@ -1,14 +1,5 @@
 import { approvalSettings, millisecondsSetting, shopSettings } from '@ordermill/service-kit';
 import { z } from 'zod';
-import type { ShopRules } from './domain/rules.js';
-
-export interface OrderSettings {
-  DISPATCH_DELAY_MS: number;
-  DELIVERY_DELAY_MS: number;
-  ORDER_PLACEMENT?: ShopRules['placement'];
-  FULFILMENT?: ShopRules['fulfilment'];
-  ORDER_APPROVALS?: readonly string[];
-}
 
 export const orderSettings = z.object({
   DISPATCH_DELAY_MS: millisecondsSetting(1_000),

@@ -7,7 +7,6 @@ import { ProviderRouter } from './adapters/gateways/provider-router.js';
 import { gatewayAdapters, wireGateway } from './adapters/gateways/wiring.js';
 import { paymentRoutes } from './adapters/http/routes.js';
 import { HashedRefundIds } from './adapters/ids/refund-ids.js';
-import { completeSettings } from './adapters/legacy/direct-wiring.js';
 import { paymentSubscriptions } from './adapters/messaging/subscriptions.js';
 import { paymentTimers, slowTimers } from './adapters/messaging/timers.js';
 import { PostgresBackOffice } from './adapters/postgres/back-office.js';
@@ -59,11 +58,10 @@ export const paymentModule = defineService({
   otherStreams: [failureCategory],
   migrations,
 
-  wire: (wiring, givenSettings) => {
+  wire: (wiring, settings) => {
     const { use, provide, value } = wiring;
 
     // Settings
-    const settings = completeSettings(givenSettings);
     value(PaymentSettings, settings.payment);
     value(PaymentHttpSettings, settings.http);
 

@@ -5,7 +5,6 @@ import { z } from 'zod';
 import { defaultTimeoutMs } from './adapters/gateways/checks/checked-gateway.js';
 import { keyModes, modeOfKey } from './adapters/gateways/key-mode.js';
 import { stripeMethodsSetting } from './adapters/gateways/stripe/methods.js';
-import type { completeSettings, OptionalSettings } from './adapters/legacy/direct-wiring.js';
 import { policies } from './domain/collecting/policy.js';
 import { defaultProcessingMs } from './domain/collecting/processing.js';
 import type { WaiverLimits } from './domain/collecting/waiver.js';
@@ -123,23 +122,18 @@ export const paymentSettings = z
   .transform(({ NODE_ENV, ...env }) => {
     const policy = env.PAYMENT_POLICY ?? (env.PAYMENT_GATEWAY === 'simulated' ? 'description' : 'card');
     const credit = { amount: env.CREDIT_LIMIT, currency: env.CREDIT_CURRENCY };
-    const optional: OptionalSettings = {
-      providers: { offered: env.PAYMENT_PROVIDERS, timeoutMs: env.PAYMENT_GATEWAY_TIMEOUT_MS },
-      gateway: env.PAYMENT_GATEWAY,
-      stripeMethods: env.STRIPE_PAYMENT_METHODS,
-      http: { cardEntry: env.CARD_ENTRY, publicUrl: env.PUBLIC_URL, trustsHost: NODE_ENV !== 'production' },
-    };
-    // Optional in the type, because programs may write these settings by hand.
-    const wait: { readonly processingMs?: number } = { processingMs: env.PAYMENT_PROCESSING_MS };
     return {
       payment: {
         policy: { ...policies, card: 'card' as const, 'credit-limit': credit }[policy],
         seed: env.PAYMENT_RANDOM_SEED,
         expiry: env.PAYMENT_EXPIRY_MS,
-        ...wait,
+        processingMs: env.PAYMENT_PROCESSING_MS,
         ...(env.PAYMENT_WAIVER_LIMITS && { waiverLimits: env.PAYMENT_WAIVER_LIMITS }),
       },
-      ...optional,
+      gateway: env.PAYMENT_GATEWAY,
+      providers: { offered: env.PAYMENT_PROVIDERS, timeoutMs: env.PAYMENT_GATEWAY_TIMEOUT_MS },
+      http: { cardEntry: env.CARD_ENTRY, publicUrl: env.PUBLIC_URL, trustsHost: NODE_ENV !== 'production' },
+      stripeMethods: env.STRIPE_PAYMENT_METHODS,
       ...(env.ALLOW_STRIPE_MODE && { allowedKeyMode: env.ALLOW_STRIPE_MODE }),
       simulation: { delayMs: env.GATEWAY_DELAY_MS, failureRate: env.GATEWAY_FAILURE_RATE },
       stripe:
@@ -151,4 +145,4 @@ export const paymentSettings = z
 
 const isForDevelopment = (policy: string | undefined): boolean => developmentPolicies.some((name) => name === policy);
 
-export type ServiceSettings = ReturnType<typeof completeSettings<z.output<typeof paymentSettings>>>;
+export type ServiceSettings = z.output<typeof paymentSettings>;

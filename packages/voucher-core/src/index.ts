@@ -1,10 +1,4 @@
-export {
-  GrantVoucher,
-  type GrantVoucherInput,
-  // The names under which earlier releases exported them.
-  GrantVoucher as IssueVoucher,
-  type GrantVoucherInput as IssueVoucherInput,
-} from './application/grant-voucher.js';
+export { GrantVoucher, type GrantVoucherInput } from './application/grant-voucher.js';
 export { KnownOrders, RedemptionRepository, VoucherQueries, VoucherRepository } from './application/ports/repositories.js';
 export { VoucherCodes } from './application/ports/voucher-codes.js';
 export { type SentOrder, VoucherPolicy, VoucherPolicyTimeout } from './application/ports/voucher-policy.js';

@@ -72,29 +72,21 @@ const eraseMessage = `envelope = ${sql.erased('envelope')},
 /** SQL: an assignment that replaces free text, such as an error, which can quote its event. */
 const eraseText = (column: string): string => `${column} = case when ${column} is not null then 'erased' end`;
 
-/** By the table that must exist. Dead letters and refused events are missing, because they block the erasure. */
-const eraseWaiting: Readonly<Record<string, readonly string[]>> = {
-  'eventing.held_events': [
-    `update eventing.held_events set ${eraseMessage} where subject_id in (select id from eventing.held_subjects where subject = any($3))`,
-    `update eventing.held_subjects set error = 'erased' where subject = any($3) and error is not null`,
-  ],
-  'eventing.letter_errors': ['delete from eventing.letter_errors where subject = any($3)'],
-  'eventing.jobs': [`update eventing.jobs set ${eraseMessage}, ${eraseText('error')} where subject = any($3)`],
-  'eventing.job_results': [
-    `update eventing.job_results set result = ${sql.erased('result')}, extensions = ${sql.erased('extensions')}::jsonb, ${eraseText('error')}
+/** The updates of waiting work. Dead letters and refused events are missing, because they block the erasure. */
+const eraseWaiting: readonly string[] = [
+  `update eventing.held_events set ${eraseMessage} where subject_id in (select id from eventing.held_subjects where subject = any($3))`,
+  `update eventing.held_subjects set error = 'erased' where subject = any($3) and error is not null`,
+  'delete from eventing.letter_errors where subject = any($3)',
+  `update eventing.jobs set ${eraseMessage}, ${eraseText('error')} where subject = any($3)`,
+  `update eventing.job_results set result = ${sql.erased('result')}, extensions = ${sql.erased('extensions')}::jsonb, ${eraseText('error')}
      where subject = any($3)`,
-  ],
-  'eventing.timers': [
-    `update eventing.timers set data = ${sql.erased('data', 'type')}::jsonb, metadata = ${sql.erased('metadata')}::jsonb, ${eraseText('error')}
+  `update eventing.timers set data = ${sql.erased('data', 'type')}::jsonb, metadata = ${sql.erased('metadata')}::jsonb, ${eraseText('error')}
      where subject = any($3)`,
-  ],
-  'eventing.sagas': [
-    `update eventing.sagas set state = ${sql.erased('state')}::jsonb, undo = ${sql.erased('undo')}::jsonb,
+  `update eventing.sagas set state = ${sql.erased('state')}::jsonb, undo = ${sql.erased('undo')}::jsonb,
        metadata = ${sql.erased('metadata')}::jsonb, ${eraseText('reason')}
      where subject = any($3)`,
-  ],
-  'eventing.saga_events': [`update eventing.saga_events set body = ${sql.erased('body', 'type')} where subject = any($3)`],
-};
+  `update eventing.saga_events set body = ${sql.erased('body', 'type')} where subject = any($3)`,
+];
 
 const newerCategories: Readonly<Record<string, readonly string[]>> = { order: otherStreams, payment: [failureCategory] };
 
@@ -120,9 +112,7 @@ export const eraseIn = async (
   { userId, pseudonym, ids }: Erasure,
   ofCore: Pick<PersonalData, 'erase' | 'beforeErase'> | undefined,
 ): Promise<void> => {
-  const updates = [eraseLog, ...((await ofCore?.erase(sql, database)) ?? [])];
-  for (const [table, statements] of Object.entries(eraseWaiting))
-    if ((await database.columnsOf(table)).length > 0) updates.push(...statements);
+  const updates = [eraseLog, ...(ofCore?.erase(sql) ?? []), ...eraseWaiting];
   const pattern = JSON.stringify(userId)
     .slice(1, -1)
     .replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`);
@@ -131,7 +121,7 @@ export const eraseIn = async (
            select $1::text, $2::text, $3::text[], $4::text[], $5::text`,
     values: [userId, pseudonym, ids, await streamsIn(database, ids), pattern],
   };
-  const before = (await ofCore?.beforeErase?.(database)) ?? [];
+  const before = ofCore?.beforeErase ?? [];
   await database.transaction(async (tx) => {
     for (const text of before) await tx.query({ text });
     await tx.query(erase);

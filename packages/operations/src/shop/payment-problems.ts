@@ -12,7 +12,7 @@ import {
   hasRefusedPage,
   type KeyRefusal,
   listKeyRefusals,
-  listOpenCases,
+  readOpenCases,
   listUnknownPayments,
   type UnknownPayment,
 } from '@ordermill/payment-core/operations';
@@ -38,7 +38,7 @@ export const paymentProblems = async (database: ServiceDatabase): Promise<readon
     listKeyRefusals(database),
     hasRefusedPage(database),
     listUnknownPayments(database),
-    listOpenCases(database),
+    readOpenCases(database),
   ]);
   const more = cases.length - mostShown;
   return [
@@ -125,7 +125,7 @@ register.registerMetric(
     registers: [],
     async collect() {
       // Without its database the gauge has no value. The payment service has an alert for that.
-      const cases = await Promise.all([...measured].map(listOpenCases)).catch(() => undefined);
+      const cases = await Promise.all([...measured].map(readOpenCases)).catch(() => undefined);
       this.reset();
       if (cases?.length)
         for (const kind of Object.keys(problemCodes))

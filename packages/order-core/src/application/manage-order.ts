@@ -8,7 +8,7 @@ import { awaitsSending, unsentItemsOf } from '../domain/pieces.js';
 import { givenDetails } from '../domain/placement.js';
 import { type MoneyState, moneyStateOf } from '../domain/refunds.js';
 import type { Notes, PaymentSummaries } from './ports/history.js';
-import type { OrderPolicy, OrderToShip } from './ports/order-policy.js';
+import type { OrderToShip, PolicyCaller } from './ports/order-policy.js';
 import { type OrderRepository, readOrder } from './ports/repositories.js';
 import {
   type AddressInput,
@@ -76,7 +76,7 @@ export class ManageOrder {
     private readonly notes: Notes,
     private readonly clock: Clock,
     private readonly payments: PaymentSummaries,
-    private readonly boundPolicy: OrderPolicy,
+    private readonly policy: PolicyCaller,
   ) {}
 
   async changeAddress(input: ChangeAddressInput): Promise<Order> {
@@ -84,7 +84,7 @@ export class ManageOrder {
     const shippingAddress = givenAddress(body);
     const order = await readOrder(this.orders, request.orderId);
     // If nothing is left to send, the policy is not asked, so that the caller gets `order_not_changeable`.
-    if (awaitsSending(order)) await this.boundPolicy.checkAddress(shippingAddress, toOrderToShip({ ...order, shippingAddress }));
+    if (awaitsSending(order)) await this.policy.askAboutAddress(shippingAddress, toOrderToShip({ ...order, shippingAddress }));
     return this.change(request, { type: 'change-address', shippingAddress });
   }
 

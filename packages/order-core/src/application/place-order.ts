@@ -5,8 +5,8 @@ import type { Order } from '../domain/order.js';
 import { givenDetails, type Placement } from '../domain/placement.js';
 import { priceOrder } from '../domain/pricing.js';
 import type { Approvers } from '../domain/rules.js';
-import type { OrderPolicy, OrderToCheck } from './ports/order-policy.js';
-import { type OrderRepository, orderExists } from './ports/repositories.js';
+import type { OrderToCheck, PolicyCaller } from './ports/order-policy.js';
+import type { OrderRepository } from './ports/repositories.js';
 import type { AddressInput, OptionalText } from './requests.js';
 
 /** The body of `POST /api/orders`, and who places the order. Give `amount`, `items` or both. */
@@ -62,7 +62,7 @@ export class PlaceOrder {
     private readonly ids: IdGenerator,
     private readonly clock: Clock,
     private readonly approvers: Approvers,
-    private readonly boundPolicy: OrderPolicy,
+    private readonly policy: PolicyCaller,
   ) {}
 
   async execute(input: PlaceOrderInput): Promise<Order> {
@@ -71,9 +71,8 @@ export class PlaceOrder {
 
     const id = request.orderId ?? this.ids.next();
     // A repeat must return the existing order, even if the policy would refuse it by now.
-    const isRepeat = request.orderId !== undefined && (await orderExists(this.orders, id));
-    if (!isRepeat)
-      await askPolicy(this.boundPolicy, { ...placement, id, placedBy: request.userId, isTrusted: request.mayDiscount });
+    const isRepeat = request.orderId !== undefined && (await this.orders.read(id)) !== undefined;
+    if (!isRepeat) await askPolicy(this.policy, { ...placement, id, placedBy: request.userId, isTrusted: request.mayDiscount });
 
     const at = this.clock.now().toISOString();
     return this.orders.start(id, (order) => {
@@ -100,9 +99,9 @@ const asCustomer = (id: string, { name, email }: UserProfile = {}): OrderDetails
   name || email ? { id, email: email ?? null, name: name ?? null } : undefined;
 
 /** The policy does not get the discount, which is zero until the voucher service has accepted the voucher. */
-const askPolicy = async (policy: OrderPolicy, { discount: _discount, ...order }: Placement & OrderToCheck): Promise<void> => {
-  await policy.checkOrder({ ...order });
-  if (order.shippingAddress) await policy.checkAddress(order.shippingAddress, order);
+const askPolicy = async (policy: PolicyCaller, { discount: _discount, ...order }: Placement & OrderToCheck): Promise<void> => {
+  await policy.askAboutOrder(order);
+  if (order.shippingAddress) await policy.askAboutAddress(order.shippingAddress, order);
 };
 
 const expectSameOrder = (order: Order, { userId, amount, currency }: Placement): void => {

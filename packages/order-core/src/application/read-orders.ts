@@ -7,7 +7,7 @@ import {
   type Page,
   withNotes,
 } from '@ordermill/contracts';
-import { causalOrder, parseCall, requireCustomer, type Warnings } from '@ordermill/kernel';
+import { causalOrder, parseCall, requireCustomer } from '@ordermill/kernel';
 import { type Order, orderNotFound } from '../domain/order.js';
 import type { Notes, PaymentSummaries, Timeline } from './ports/history.js';
 import type { OrderQueries } from './ports/repositories.js';
@@ -43,7 +43,6 @@ export class ReadOrders {
     private readonly timeline: Timeline,
     private readonly notes: Notes,
     private readonly payments: PaymentSummaries,
-    _warnings?: Warnings,
   ) {}
 
   /** Reads only this customer's orders, whatever `userId` an input has. Throws `unauthenticated` if there is no user. */

@@ -18,12 +18,12 @@ export type Paid = Pick<Order, 'amount' | 'currency'>;
 export interface NewOrder {
   readonly placement: Placement;
   /** The services that must approve the order before it is sent. */
-  readonly approvers?: readonly string[] | undefined;
+  readonly approvers: readonly string[];
 }
 
 /** Creates the order, and holds it for its approvals. Placing an order again changes nothing. */
 export const place = (
-  { at: time, actor, placement: { items, ...placement }, approvers = [] }: Origin & NewOrder,
+  { at: time, actor, placement: { items, ...placement }, approvers }: Origin & NewOrder,
   order: OrderState,
 ): readonly OrderEvent[] => {
   if (order) return [];

@@ -34,9 +34,6 @@ const parseId = (id: string): Hold => {
   return { kind: 'dispute', disputeId: id };
 };
 
-/** The hold that an event begins or ends. */
-export const readHold = ({ data }: EventOf<'order.held' | 'order.released'>): Hold => parseId(data.disputeId);
-
 /** The fields that describe a hold in `order.held`. */
 export const toHeldFields = (
   hold: Hold,

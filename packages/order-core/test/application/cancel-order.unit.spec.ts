@@ -1,6 +1,5 @@
 import { expect } from 'chai';
-import { CancelOrder } from '../../src/application/legacy/use-cases.js';
-import { clock, failure, InMemoryOrders, placeFirstOrder } from '../support/orders.js';
+import { createCancelOrder, failure, InMemoryOrders, placeFirstOrder } from '../support/orders.js';
 
 describe('CancelOrder', () => {
   let orders: InMemoryOrders;
@@ -10,7 +9,7 @@ describe('CancelOrder', () => {
   });
 
   it('lets only the owner cancel, at a version in If-Match', async () => {
-    const cancel = new CancelOrder(orders, clock);
+    const cancel = createCancelOrder(orders);
     const input = { orderId: 'o1' };
     expect(await failure(cancel.execute({ ...input, requestedBy: 'eve' }))).to.include({ kind: 'not-found' });
     expect(await failure(cancel.execute({ ...input, requestedBy: 'ada', ifVersions: [] }))).to.include({
@@ -24,7 +23,7 @@ describe('CancelOrder', () => {
   });
 
   it('lets an admin cancel any order', async () => {
-    const cancel = new CancelOrder(orders, clock);
+    const cancel = createCancelOrder(orders);
     const cancelled = await cancel.execute({ orderId: 'o1', requestedBy: 'root', isAdmin: true });
     expect(cancelled).to.include({ status: 'cancelled', cancelReason: 'cancelled_by_admin' });
     expect(orders.streams.events('o1').at(-1)).to.include({ actor: 'root' });

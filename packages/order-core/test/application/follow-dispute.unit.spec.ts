@@ -1,9 +1,8 @@
 import { expect } from 'chai';
 import { FollowDispute } from '../../src/application/follow-dispute.js';
-import { CancelOrder } from '../../src/application/legacy/use-cases.js';
 import { OrderSteps } from '../../src/application/order-steps.js';
 import { holdReasonOf } from '../../src/domain/holds.js';
-import { clock, InMemoryOrders, placeFirstOrder } from '../support/orders.js';
+import { clock, createCancelOrder, InMemoryOrders, placeFirstOrder } from '../support/orders.js';
 
 describe('FollowDispute', () => {
   for (const [title, end, status, holdReason] of [
@@ -15,7 +14,7 @@ describe('FollowDispute', () => {
     it(title, async () => {
       const orders = new InMemoryOrders();
       const steps = new OrderSteps(orders, clock);
-      const dispute = new FollowDispute(steps, new CancelOrder(orders, clock));
+      const dispute = new FollowDispute(steps, createCancelOrder(orders));
       await placeFirstOrder(orders);
       await steps.take('o1', { type: 'confirm', paid: { amount: '207.00', currency: 'EUR' } });
       expect(holdReasonOf(await dispute.opened('o1', 'du_1', 3))).to.equal('dispute');

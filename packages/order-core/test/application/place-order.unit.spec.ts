@@ -1,8 +1,7 @@
 import { DomainError } from '@ordermill/kernel';
 import { expect } from 'chai';
-import { PlaceOrder } from '../../src/application/legacy/use-cases.js';
 import type { Order } from '../../src/domain/order.js';
-import { clock, failure, InMemoryOrders, placeFirstOrder } from '../support/orders.js';
+import { createPlaceOrder, failure, InMemoryOrders, placeFirstOrder } from '../support/orders.js';
 
 describe('PlaceOrder', () => {
   let order: Order;
@@ -25,7 +24,7 @@ describe('PlaceOrder', () => {
   });
 
   it('applies the defaults of the route, and stores nothing but order.created', async () => {
-    await new PlaceOrder(orders, { next: () => 'o2' }, clock).execute({ userId: 'ada', amount: '20' });
+    await createPlaceOrder(orders, 'o2').execute({ userId: 'ada', amount: '20' });
     const data = { userId: 'ada', amount: '20.00', currency: 'EUR', description: '', items: [] };
     expect(orders.streams.events('o2')).to.deep.equal([
       {
@@ -38,7 +37,7 @@ describe('PlaceOrder', () => {
   });
 
   it('rejects what the route refuses, and names the field', async () => {
-    const place = new PlaceOrder(orders, { next: () => 'o2' }, clock);
+    const place = createPlaceOrder(orders, 'o2');
     const faults = { userId: 7, amount: '-1', currency: 'EURO', description: 'a\0', orderId: 'o3', vouchercode: 'X' };
     for (const [field, value] of Object.entries(faults)) {
       const error = await failure(place.execute({ userId: 'ada', amount: '20.00', [field]: value }));
@@ -47,7 +46,7 @@ describe('PlaceOrder', () => {
   });
 
   it('places an order with a given id once, and refuses that id for another order', async () => {
-    const place = new PlaceOrder(orders, { next: () => 'o2' }, clock);
+    const place = createPlaceOrder(orders, 'o2');
     const input = { orderId: '01a1fcaa-8b52-7417-a60b-52b7150fb667', userId: 'ada', amount: '20.00' };
     expect(await place.execute(input)).to.deep.equal(await place.execute(input));
     expect(orders.streams.events(input.orderId)).to.have.length(1);

@@ -34,7 +34,7 @@ const anOrder = (...events: OrderEvent[]) =>
 describe('Order', () => {
   it('goes from created to delivered', () => {
     anOrder()
-      .when({ type: 'place', placement, ...by })
+      .when({ type: 'place', placement, approvers: [], ...by })
       .then(created);
     anOrder(created).when(confirm).then(confirmed);
     anOrder(created, confirmed)
@@ -47,7 +47,7 @@ describe('Order', () => {
 
   it('takes each step once, and only in order', () => {
     anOrder(created)
-      .when({ type: 'place', placement, ...by })
+      .when({ type: 'place', placement, approvers: [], ...by })
       .then();
     anOrder(created, confirmed).when(confirm).then();
     anOrder(created)

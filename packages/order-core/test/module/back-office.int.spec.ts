@@ -9,8 +9,10 @@ import { orderData } from '../../src/adapters/postgres/operations.js';
 import { OrderKeys } from '../../src/adapters/postgres/search/order-keys.js';
 import { FollowPayment } from '../../src/application/follow-payment.js';
 import { ShipOrder } from '../../src/application/ship-order.js';
-import { CancelOrder, FulfilOrder, ManageOrder, PlaceOrder } from '../../src/application/legacy/use-cases.js';
-import type { PlaceOrderInput } from '../../src/application/place-order.js';
+import { CancelOrder } from '../../src/application/cancel-order.js';
+import { FulfilOrder } from '../../src/application/fulfil-order.js';
+import { ManageOrder } from '../../src/application/manage-order.js';
+import { PlaceOrder, type PlaceOrderInput } from '../../src/application/place-order.js';
 import { PaymentSummaries } from '../../src/application/ports/history.js';
 import { OrderQueries, OrderRepository } from '../../src/application/ports/repositories.js';
 import { ReadOrders } from '../../src/application/read-orders.js';
@@ -40,7 +42,7 @@ describe('The back office of orders', () => {
   let warehouse: ShipOrder;
   before(async () => {
     server = await openTestDatabase(orderModule);
-    const settings = { DISPATCH_DELAY_MS: 1_000, DELIVERY_DELAY_MS: 2_000 };
+    const settings = orderModule.settings.parse({});
     const bus = new InProcessEventBus(new InMemoryDeadLetterStore());
     get = wireService(orderModule, settings, server.unitOfWork, bus);
     warehouse = wireService(orderModule, { ...settings, FULFILMENT: 'manual' }, server.unitOfWork, bus)(ShipOrder);
@@ -111,11 +113,19 @@ describe('The back office of orders', () => {
     expect(await get(ShipOrder).send(id)).to.include({ status: 'sent' });
   });
 
-  it('does not send an order that an earlier release has released after a lost dispute', async () => {
+  it('holds an order at the start that an earlier release let go after a lost dispute, and only once', async () => {
+    const start = () => orderModule.adapters(get).prepare?.();
+    const won = await place([paid, disputed, closed({ outcome: 'won' })]);
+    const lostSurplus = await place([paid, disputed, closed({ surplus: true })]);
     const id = await place([paid, disputed, closed({ outcome: 'won' })]);
     await query(`update eventing.event_log set data = data || '{"outcome": "lost"}' where subject = $1 and data ? 'outcome'`, id);
+    await start();
     expect(await get(ShipOrder).send(id)).to.include({ status: 'confirmed' });
     expect(holdReasonOf(await stored(id))).to.equal('dispute_lost');
+
+    await get(ManageOrder).release(byAdmin(id));
+    await start();
+    for (const each of [id, won, lostSurplus]) expect(await get(ShipOrder).send(each)).to.include({ status: 'sent' });
   });
 
   it('keeps the hold of an admin through a payment and a won dispute', async () => {
@@ -313,7 +323,7 @@ describe('The back office of orders', () => {
     for (const search of ['LS7', 'MUG-77']) expect(await found({ search }), search).to.deep.equal([]);
   });
 
-  it('rewrites the keys of all orders in steps after an earlier release has written keys, but not after an erasure', async () => {
+  it('rewrites the keys of all orders in steps when they are outdated, but not after an erasure', async () => {
     const id = await place([], { shippingAddress: { ...address, postalCode: 'LS8 1AA' } });
     const keys = get(OrderKeys);
     await keys.catchUp();
@@ -325,18 +335,12 @@ describe('The back office of orders', () => {
        from generate_series(1, 600) n`,
     );
     await query(`delete from order_keys where id = $1 and key = '#LS81AA'`, id);
-    const operated = {
-      query: server.database.query.bind(server.database),
-      columnsOf: () => Promise.resolve(['turn', 'complete_turn', 'complete_turn_v2']),
-    };
-    for (const statement of (await orderData.beforeErase?.(operated)) ?? []) await query(statement);
+    for (const statement of orderData.beforeErase ?? []) await query(statement);
     expect(await found({ search: 'LS8 1AA' })).to.deep.equal([]);
 
-    await query('update order_keys_turn set turn = turn + 1, complete_turn = turn + 1');
+    await query('update order_keys_turn set turn = turn + 1');
     expect(await found({ search: 'LS8 1AA' })).to.deep.equal([id]);
     expect(await found({ search: 'OLD-1' })).to.deep.equal([]);
-    const seenByEarlierRelease = 'select turn = complete_turn and rewrite_from is null as done from order_keys_turn';
-    expect(await query(seenByEarlierRelease)).to.deep.equal([{ done: true }]);
     const replica = new OrderKeys(server.database, get(PaymentSummaries));
     replica.start((error) => expect.fail(String(error)));
     await replica.drain();
@@ -433,9 +437,8 @@ describe('The back office of orders', () => {
 
   it('discards the keys that a replica read before an erasure', async () => {
     const id = await place([], { shippingAddress: { ...address, name: 'Zoe' } });
-    const operated = { query: server.database.query.bind(server.database), columnsOf: () => Promise.resolve(['turn']) };
     const erase = async () => {
-      for (const statement of (await orderData.beforeErase?.(operated)) ?? []) await query(statement);
+      for (const statement of orderData.beforeErase ?? []) await query(statement);
       await query('update orders set shipping_address = null where id = $1', id);
     };
     let erasing: Promise<void> | undefined;

@@ -5,7 +5,6 @@ import { closeCase, type DisputeEnd, endUnreportedDispute } from '../domain/disp
 import type { StoredPayment } from '../domain/payment.js';
 import type { ChargeReport } from '../domain/reports/report.js';
 import { type AdminRequest, changeAsAdmin } from './change-as-admin.js';
-import { inOwnTransaction } from './legacy/released-ports.js';
 import type { PaymentRepository } from './ports/repositories.js';
 import { atProviderOf, type RecordReports } from './record-reports.js';
 
@@ -39,7 +38,8 @@ export class CloseCase {
 
   /** Commits on its own, so that the report stays recorded if the admin's request is refused. */
   private async askGateway(orderId: string, disputeId: string): Promise<readonly ChargeReport[]> {
-    const recorded = await inOwnTransaction(this.payments, orderId, async (payment) => {
+    const recorded = await this.payments.inOwnTransaction(async () => {
+      const payment = await this.payments.read(orderId);
       const dispute = payment?.disputes?.find(({ id }) => id === disputeId);
       return dispute && this.recordReports.execute(orderId, atProviderOf(dispute));
     });

@@ -159,7 +159,7 @@ interface DisputeHistory {
    * dispute above is won. `disputes/late-wins.ts` calls it "kept".
    */
   readonly lateWin?: { readonly disputeId: string; readonly unclaimed: number };
-  // Only `legacy` reads and writes it.
+  // Only `disputes/unrecorded-cancellations.ts` reads and writes it.
   readonly mayLackGoods?: boolean;
 }
 

@@ -1,5 +1,4 @@
 import { type PaymentCaseList, paymentCaseList, paymentTotalList } from '@ordermill/contracts';
-import type { OperatedDatabase } from '@ordermill/service-kit';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { randomUUID } from 'node:crypto';
@@ -245,7 +244,7 @@ describe('The back office of payments', () => {
     });
 
     it('a refused key is recorded until Stripe accepts that kind of request', async () => {
-      const database: OperatedDatabase = { columnsOf: async () => ['request'], query: (each) => service.database.query(each) };
+      const { database } = service;
       const refusalsBecome = async (expected: string): Promise<void> => {
         const current = async () => (await listKeyRefusals(database)).map(({ request, status }) => `${request} ${status}`).join();
         await until(current, (refusals) => refusals === expected);
@@ -268,7 +267,7 @@ describe('The back office of payments', () => {
     });
 
     it('a refused page is logged, and recorded until Stripe opens one', async () => {
-      const database: OperatedDatabase = { columnsOf: async () => ['request'], query: (each) => service.database.query(each) };
+      const { database } = service;
       const isRecorded = async (): Promise<boolean> => {
         await service.get(StripeRefusalWatch).drain();
         return hasRefusedPage(database);

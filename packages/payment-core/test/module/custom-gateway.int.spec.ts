@@ -47,21 +47,6 @@ describe('The start with a gateway of your own', () => {
     expect(start(withGateway(complete), env)).to.throw('Set PAYMENT_GATEWAY=custom');
   });
 
-  it('succeeds for a program that intercepts the binding, as was needed in 0.3.0', () => {
-    const intercepting: ServiceModule = {
-      ...paymentModule,
-      wire: (wiring, settings: Parameters<typeof paymentModule.wire>[1]) => {
-        const provide: typeof wiring.provide = (port, adapter, ...tokens) => {
-          if (Object.is(port, PaymentGateway)) wiring.value(PaymentGateway, complete);
-          else wiring.provide(port, adapter, ...tokens);
-        };
-        paymentModule.wire({ ...wiring, provide }, settings);
-      },
-    };
-    for (const env of [{ PAYMENT_GATEWAY: 'simulated' }, { PAYMENT_GATEWAY: 'stripe', STRIPE_SECRET_KEY: 'sk_test_1' }])
-      expect(start(intercepting, env)().background).to.equal(undefined);
-  });
-
   for (const [name, gateway, env, message] of [
     ['pages alone with direct card entry', pagesOnly, { PAYMENT_GATEWAY: 'custom' }, 'CARD_ENTRY must be hosted'],
     ['pages alone without any setting', pagesOnly, {}, 'CARD_ENTRY must be hosted'],

@@ -46,12 +46,12 @@ export const requiredShopSettings = (services: readonly { readonly name: string 
   });
 
 /**
- * In production, `warnings` has each setting that is unset; with `service`, only those that this service enforces. Programs that only pass
+ * In production, `warnings` has each setting that is unset. Programs that only pass
  * these rules to the portal warn instead of refusing to start.
  */
-export const readShopSettings = (env: Environment, service?: string): ShopSettings => {
+export const readShopSettings = (env: Environment): ShopSettings => {
   const values = readEnvironment(env, shopSettings);
-  const warnings = unsetInProduction(env, service).map(({ setting, service: enforcer }) => ({
+  const warnings = unsetInProduction(env).map(({ setting, service: enforcer }) => ({
     setting,
     message: `${setting} is not set for this program, so the portal may offer what the shop refuses. Give every program the value of the ${enforcer} service.`,
   }));

@@ -1,6 +1,6 @@
 // Types for the entry `operations` of a core: the SQL that tools for operators run on its tables, also while the service is down.
 
-/** The database of a service. It may lack the newest migrations. */
+/** The database of a service. Its schema is at least that of the last release. */
 export interface OperatedDatabase {
   /** A service's own database keeps the plan of a statement with a `name`. The operations API ignores the name. */
   query<Row extends object>(statement: {
@@ -8,8 +8,6 @@ export interface OperatedDatabase {
     readonly values?: readonly unknown[];
     readonly name?: string;
   }): Promise<Row[]>;
-  /** The columns of a table; none if it does not exist. */
-  columnsOf(table: string): Promise<readonly string[]>;
 }
 
 /** SQL expressions for the statements that erase a user. */
@@ -29,7 +27,7 @@ export interface PersonalData {
   /** SQL: the `id` of each order of the user `$1`, and whether it can still change: `open`. */
   readonly orders: string;
   /** Updates with the same result as a rebuild from erased events. They run as one statement. */
-  readonly erase: (sql: ErasureSql, database: OperatedDatabase) => readonly string[] | Promise<readonly string[]>;
+  readonly erase: (sql: ErasureSql) => readonly string[];
   /** Statements that run before those updates, in the same transaction, to stop other writers from storing what they read earlier. */
-  readonly beforeErase?: (database: OperatedDatabase) => Promise<readonly string[]>;
+  readonly beforeErase?: readonly string[];
 }

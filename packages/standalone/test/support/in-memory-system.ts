@@ -13,6 +13,12 @@ interface Delivery {
 /** Ports are matched by name, because the cores do not export all of them. */
 type Fake = readonly [port: { readonly name: string }, fake: object];
 
+const timersAfter: Partial<Record<orders.OrderEvent['type'], string>> = {
+  'order.confirmed': 'order.dispatch-due',
+  'order.released': 'order.dispatch-due',
+  'order.sent': 'order.delivery-due',
+};
+
 /** The three cores on streams in memory. The test chooses the order in which messages are delivered. */
 export class InMemorySystem {
   readonly pending: Delivery[] = [];
@@ -25,13 +31,11 @@ export class InMemorySystem {
   private readonly getOrder: Resolve;
 
   constructor(env: Record<string, string> = {}) {
-    const delays = { dispatch: 0, delivery: 0 };
     this.orders = new InMemoryStreams<orders.OrderState, orders.OrderEvent>(undefined, orders.evolve, (id, events) => {
       for (const event of events) {
         this.publish('order', id, event);
-        for (const change of orders.timersAfter(event, id, delays))
-          if ('set' in change)
-            this.pending.push({ handlers: order.timers, event: cloudEvent(id, { type: change.set.type, data: {} }) });
+        const timer = timersAfter[event.type];
+        if (timer) this.pending.push({ handlers: order.timers, event: cloudEvent(id, { type: timer, data: {} }) });
       }
     });
     this.payments = new InMemoryStreams<payments.PaymentState, payments.PaymentEvent>(
@@ -61,9 +65,9 @@ export class InMemorySystem {
     const queries = { findByCode: (code: string) => Promise.resolve(this.voucherOf(code)) };
     const order = this.compose(orders.orderModule, env, [
       [orders.OrderRepository, this.orders],
-      [orders.PostgresTimeline, { record: () => Promise.resolve() }],
+      [{ name: 'TimelineRecorder' }, { record: () => Promise.resolve() }],
       [orders.PaymentSummaries, { of: () => Promise.resolve(new Map()) }],
-      [orders.LiveUpdates, {}],
+      [{ name: 'LiveUpdates' }, {}],
     ]);
     this.getOrder = order.get;
     this.compose(payments.paymentModule, env, [

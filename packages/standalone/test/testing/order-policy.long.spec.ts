@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { Clock, DomainError, IdGenerator } from '@ordermill/kernel';
 import {
   Approvers,
+  GuardedOrderPolicy,
   orderModule,
   OrderPolicy,
   OrderRepository,
@@ -18,7 +19,6 @@ const abroad = { ...address, country: 'US' };
 const items = [{ name: 'mug', sku: 'MUG', price: 30, metadata: { engraving: 'A' } }];
 const admin = { user: 'staff', roles: ['admin'] };
 
-/** As a team wrote it before there was a policy. */
 class OwnPlaceOrder extends PlaceOrder {}
 
 describe('An OrderPolicy', () => {
@@ -41,7 +41,7 @@ describe('An OrderPolicy', () => {
     const orders = extendService(orderModule, {
       wire: ({ value, provide }) => {
         value(OrderPolicy, policy);
-        provide(PlaceOrder, OwnPlaceOrder, OrderRepository, IdGenerator, Clock);
+        provide(PlaceOrder, OwnPlaceOrder, OrderRepository, IdGenerator, Clock, Approvers, GuardedOrderPolicy);
       },
     });
     shop = await startTestShop({
@@ -128,22 +128,6 @@ describe('An OrderPolicy', () => {
     const slow = post('slow', { items }, { 'Idempotency-Key': 'one' });
     expect((await Promise.race([slow, post('quick')])).status).to.equal(201);
     expect((await slow).status).to.equal(503);
-  });
-
-  it('stops the start if a use case with a repository of its own would call it unguarded', async () => {
-    class OwnRepository extends OrderRepository {
-      change(): never {
-        throw new Error('not used');
-      }
-    }
-    const orders = extendService(orderModule, {
-      wire: ({ value, provide }) => {
-        value(OrderPolicy, new OrderPolicy());
-        provide(OrderRepository, OwnRepository);
-        provide(PlaceOrder, OwnPlaceOrder, OrderRepository, IdGenerator, Clock, Approvers, OrderPolicy);
-      },
-    });
-    expect(await startTestShop({ services: [orders] }).catch(String)).to.include('Pass GuardedOrderPolicy');
   });
 
   it('is not asked again about an accepted order', async () => {

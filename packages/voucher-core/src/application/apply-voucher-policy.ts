@@ -3,7 +3,6 @@ import type { EarningOrder, VoucherRule } from '../domain/rule.js';
 import { chooseRule, noteReduction, type Reduction, reductionNoted, ruleOf, type Terms } from '../domain/terms.js';
 import { canStillBeIssued } from '../domain/voucher.js';
 import type { AdvanceVoucher } from './advance-voucher.js';
-import { readVoucher } from './legacy/released-ports.js';
 import type { TermsRepository, VoucherRepository } from './ports/repositories.js';
 import type { PolicyCaller, VoucherPolicy } from './ports/voucher-policy.js';
 
@@ -39,7 +38,7 @@ export class ApplyVoucherPolicy {
 
   /** After a cancellation of items or a return. */
   async reduced(orderId: string, reduction: Reduction): Promise<void> {
-    if (canStillBeIssued(await readVoucher(this.vouchers, orderId))) return this.reducedBeforeVoucher(orderId, reduction);
+    if (canStillBeIssued(await this.vouchers.read(orderId))) return this.reducedBeforeVoucher(orderId, reduction);
     // A voucher from before the policy has no stored rule, so the standard rule judges it.
     const rule = ruleOf(await this.terms.read(orderId), this.commonRule ?? this.standardRule);
     if (rule) await this.advanceVoucher.reduce(orderId, reduction, rule);
@@ -56,7 +55,7 @@ export class ApplyVoucherPolicy {
 
   /** Undefined if the voucher is settled already, because a replayed event must not put it under a new rule. */
   private async askPolicyOnce(orderId: string, { userId, amount, discount, currency }: EarningOrder): Promise<Terms | undefined> {
-    if (!canStillBeIssued(await readVoucher(this.vouchers, orderId))) return undefined;
+    if (!canStillBeIssued(await this.vouchers.read(orderId))) return undefined;
     const stored = await this.terms.read(orderId);
     if (stored.rule !== undefined) return stored;
     const rule = await this.policyCaller.ask({ orderId, userId, amount, discount, currency });

@@ -1,5 +1,5 @@
 import { type Page, type VoucherListQuery, voucherCalls } from '@ordermill/contracts';
-import { DomainError, parseCall, requireCustomer, type Warnings } from '@ordermill/kernel';
+import { DomainError, parseCall, requireCustomer } from '@ordermill/kernel';
 import type { Voucher } from '../domain/voucher.js';
 import type { VoucherQueries } from './ports/repositories.js';
 
@@ -27,10 +27,7 @@ export interface ReadCustomerVouchers {
  * const { data } = await shop.get(voucherModule, ReadVouchers).forCustomer(user?.id).list({ status: 'issued' });
  */
 export class ReadVouchers {
-  constructor(
-    private readonly vouchers: VoucherQueries,
-    _warnings?: Warnings,
-  ) {}
+  constructor(private readonly vouchers: VoucherQueries) {}
 
   /** Reads only this customer's vouchers, whatever `userId` an input has. Throws `unauthenticated` if there is no user. */
   forCustomer(customerId: string | null | undefined): ReadCustomerVouchers {

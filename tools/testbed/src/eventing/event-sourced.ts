@@ -67,6 +67,14 @@ export class InMemoryStreams<State, Event extends DomainEvent> {
     return this.change(id, decide);
   }
 
+  inOwnTransaction<Result>(work: () => Promise<Result>): Promise<Result> {
+    return work();
+  }
+
+  isInHandler(): boolean {
+    return false;
+  }
+
   async commit(
     id: string,
     decide: (state: State) => readonly Event[],

@@ -2,26 +2,26 @@ import { inspect } from 'node:util';
 import type { ShippingAddress } from '@ordermill/contracts';
 import { DomainError, isError, type Warnings } from '@ordermill/kernel';
 import { withDeadline } from '@ordermill/service-kit';
-import type { OrderPolicy, OrderToCheck, OrderToShip } from '../../application/ports/order-policy.js';
+import type { OrderPolicy, OrderToCheck, OrderToShip, PolicyCaller } from '../../application/ports/order-policy.js';
 
 const timeoutMs = 10_000;
 
 /**
  * Calls the bound `OrderPolicy`, so that it can only accept or refuse. If it does anything else, nothing is stored, and the request can be
- * repeated. You need this class only for a subclass of `PlaceOrder` or `ManageOrder` that has a repository of your own.
+ * repeated. You need this class only for a subclass of `PlaceOrder` or `ManageOrder`.
  */
-export class GuardedOrderPolicy implements OrderPolicy {
+export class GuardedOrderPolicy implements PolicyCaller {
   constructor(
     // A plain object may have only one of the methods.
     private readonly policy: Partial<OrderPolicy>,
     private readonly warnings: Warnings,
   ) {}
 
-  checkOrder(order: OrderToCheck): Promise<void> {
+  askAboutOrder(order: OrderToCheck): Promise<void> {
     return this.ask('checkOrder', () => this.policy.checkOrder?.(frozenCopyOf(order)));
   }
 
-  checkAddress(address: ShippingAddress, order?: OrderToShip): Promise<void> {
+  askAboutAddress(address: ShippingAddress, order: OrderToShip): Promise<void> {
     return this.ask('checkAddress', () => this.policy.checkAddress?.(frozenCopyOf(address), frozenCopyOf(order)));
   }
 

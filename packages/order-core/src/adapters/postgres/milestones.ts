@@ -3,10 +3,7 @@ import { milestoneAfter, milestoneTypes } from '../../domain/evolve.js';
 import type { Order } from '../../domain/order.js';
 
 /** Adds the milestones to orders from the view. The view has no columns for them, so they are read from the log. */
-export const withMilestones = async (
-  database: Pick<OperatedDatabase, 'query'>,
-  orders: readonly Order[],
-): Promise<readonly Order[]> => {
+export const withMilestones = async (database: OperatedDatabase, orders: readonly Order[]): Promise<readonly Order[]> => {
   // An order that was only created, or created and confirmed, has no milestones yet.
   const wanted = orders.filter(({ status, version }) => version > (status === 'confirmed' ? 2 : 1));
   if (wanted.length === 0) return orders;

@@ -4,12 +4,11 @@ import { toResponse } from '../../application/response.js';
 import { pendingApprovalsOf } from '../../domain/holds.js';
 import { approvalHoldPrefix } from '../../domain/stored-holds.js';
 import type { Order } from '../../domain/order.js';
-import { formerPersonalColumns, hasKeys, hasOpenReturn, takeTurnOfKeys } from '../legacy/older-databases.js';
 import { recordedCategories } from './recorded-streams.js';
 import { approvalsCategory } from './approval-answers.js';
 import { withMilestones } from './milestones.js';
 import { notesCategory } from './notes.js';
-import { fromRow, type OrderRow } from './order-view.js';
+import { formerPersonalColumns, fromRow, type OrderRow } from './order-view.js';
 import { PostgresPaymentSummaries } from './payment-summaries.js';
 import { keyOfAll, statesOf } from './search/candidates.js';
 
@@ -23,15 +22,14 @@ const isOwnAnswer = `split_part(id, ' ', 1) in (id, 'order')`;
 
 export const orderData: PersonalData = {
   rows: 'select * from orders where user_id = $1 order by created_at',
-  orders: `select id::text as id, status not in ('delivered', 'cancelled') or ${hasOpenReturn} as open
+  orders: `select id::text as id, status not in ('delivered', 'cancelled') or coalesce(returns @> '[{"status": "open"}]', false) as open
            from orders where user_id = $1`,
-  erase: async ({ userId, pseudonym, orderIds, erased }, database) => {
-    const columns = await database.columnsOf('orders');
+  erase: ({ userId, pseudonym, orderIds, erased }) => {
     const changes = Object.entries({
       user_id: pseudonym,
       ...erasedColumns(erased),
       ...Object.fromEntries(formerPersonalColumns.map((column) => [column, 'null'])),
-    }).flatMap(([column, value]) => (columns.includes(column) ? [`${column} = ${value}`] : []));
+    }).map(([column, value]) => `${column} = ${value}`);
     return [
       `update orders set ${changes.join(', ')} where user_id = ${userId} and id::text = any(${orderIds})`,
       // A repeated request still gets its first response, so that it places no second order.
@@ -40,11 +38,11 @@ export const orderData: PersonalData = {
       String.raw`update eventing.answers set body = ${erased('body', `'note response'`)}
        where ${isOwnAnswer} and substring(body from '^\{"orderId":"([^"]+)","text":') = any(${orderIds})`,
       // The service writes the remaining keys again.
-      ...((await hasKeys(database)) ? [`delete from order_keys where id = any(${orderIds}::text[]::uuid[])`] : []),
+      `delete from order_keys where id = any(${orderIds}::text[]::uuid[])`,
     ];
   },
   // A replica may have read an order for its search keys already. It discards those keys when it finds that the turn was taken.
-  beforeErase: takeTurnOfKeys,
+  beforeErase: ['update order_keys_turn set turn = turn + 1, complete_turn_v2 = complete_turn_v2 + 1'],
 };
 
 /** SQL: the new values of the columns with personal data. The view has a column for each such field of the response, with the same name. */
@@ -105,7 +103,6 @@ export const listUnapprovedOrders = async (
   database: OperatedDatabase,
   { minutes, limit }: { readonly minutes: number; readonly limit: number },
 ): Promise<UnapprovedOrders> => {
-  if (!(await hasKeys(database))) return { oldest: [], total: 0 };
   // The keys find the held orders without reading all orders. `order_changes` has those whose keys are not written yet. After a
   // migration it has every order, so only its newest rows are read.
   const rows = await database.query<Pick<Order, 'id' | 'status' | 'disputes'> & { readonly total: number }>({
@@ -122,22 +119,4 @@ export const listUnapprovedOrders = async (
     oldest: rows.map((row) => ({ id: row.id, approvers: pendingApprovalsOf({ ...row, items: [] }) })),
     total: rows[0]?.total ?? 0,
   };
-};
-
-/**
- * The ids of the `limit` newest and the `limit` oldest orders that are still `created`.
- *
- * @deprecated The console finds lost events for all orders.
- */
-export const listWaitingOrders = async (
-  database: OperatedDatabase,
-  { maxAgeMs, limit }: { readonly maxAgeMs: number; readonly limit: number },
-): Promise<readonly string[]> => {
-  const rows = await database.query<{ id: string }>({
-    text: `(select id from orders where status = 'created' order by created_at desc limit $2)
-           union
-           (select id from orders where status = 'created' and created_at > now() - $1 * interval '1 ms' order by created_at limit $2)`,
-    values: [maxAgeMs, limit],
-  });
-  return rows.map(({ id }) => id);
 };

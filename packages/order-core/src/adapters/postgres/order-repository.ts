@@ -23,6 +23,10 @@ export class PostgresOrderRepository extends OrderRepository {
     });
   }
 
+  override read(orderId: string): Promise<OrderState> {
+    return this.streams.read(orderId);
+  }
+
   /** A finished order is never taken from the cache. An erasure rewrites its events without a new version, so the commit would not notice. */
   override change(orderId: string, decide: Decision): Promise<Order> {
     return this.unitOfWork.run(async (transaction) => {

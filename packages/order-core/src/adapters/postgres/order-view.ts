@@ -49,6 +49,9 @@ const selectedColumns = Object.entries(orderView.options.columns).map(
 /** Selects the OrderRow with the id `$1`. Storefronts poll their orders, and TypeORM would build and plan its statement each time. */
 export const selectOrder = `select ${selectedColumns.join(', ')} from orders where id = $1`;
 
+/** Nothing reads these columns of `orders`, but releases up to 0.4.0 wrote personal data to them. */
+export const formerPersonalColumns: readonly string[] = ['search_reference', 'search_email', 'search_name'];
+
 export const orderStreams: Projected<OrderState, OrderEvent, OrderRow> = {
   category: 'order',
   initial: undefined,

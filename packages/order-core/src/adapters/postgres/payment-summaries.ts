@@ -6,7 +6,7 @@ import { recordedStreams } from './recorded-streams.js';
 
 /** Summarizes the events of the payment service that are recorded in the history of each order. */
 export class PostgresPaymentSummaries extends PaymentSummaries {
-  constructor(private readonly database: Pick<OperatedDatabase, 'query'>) {
+  constructor(private readonly database: OperatedDatabase) {
     super();
   }
 

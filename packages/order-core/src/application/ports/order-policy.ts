@@ -56,3 +56,9 @@ export class OrderPolicy {
   /** Plain text that tells customers what they can order, such as a price list. The portal shows it in the form for a new order. */
   describeForCustomers?(): string;
 }
+
+/** How the use cases ask the bound `OrderPolicy`. Each call either accepts, or rejects with a DomainError. */
+export interface PolicyCaller {
+  askAboutOrder(order: OrderToCheck): Promise<void>;
+  askAboutAddress(address: ShippingAddress, order: OrderToShip): Promise<void>;
+}

@@ -1,14 +1,13 @@
 import type { OrderListQuery, Page } from '@ordermill/contracts';
-import { DomainError } from '@ordermill/kernel';
-import type { Decision, Order } from '../../domain/order.js';
+import { type Decision, type Order, orderNotFound, type OrderState } from '../../domain/order.js';
 
 /** Stores the events of a decision together with the view and the timers, atomically. */
 export abstract class OrderRepository {
+  /** Unlike `OrderQueries`, it sees the changes of the current transaction. */
+  abstract read(orderId: string): Promise<OrderState>;
   abstract change(orderId: string, decide: Decision): Promise<Order>;
   /** As `change`, for a new order: an adapter need not read it first. */
-  start(orderId: string, decide: Decision): Promise<Order> {
-    return this.change(orderId, decide);
-  }
+  abstract start(orderId: string, decide: Decision): Promise<Order>;
 }
 
 export abstract class OrderQueries {
@@ -17,23 +16,9 @@ export abstract class OrderQueries {
   abstract list(userId: string | undefined, query: OrderListQuery): Promise<Page<Order>>;
 }
 
-// These functions would be methods of `OrderRepository`, but teams implement that port, so it cannot gain any. They read through a change
-// that decides nothing. Unlike `OrderQueries`, they see the changes of the current transaction.
-
-/** Rejects if there is no such order. */
-export const readOrder = (orders: OrderRepository, orderId: string): Promise<Order> => orders.change(orderId, () => []);
-
-/** A repository rejects for a missing order with an error of its own choice, so the answer comes from the decision. */
-export const orderExists = async (orders: OrderRepository, orderId: string): Promise<boolean> => {
-  const seen = { isMissing: false };
-  try {
-    await orders.change(orderId, (order) => {
-      seen.isMissing = order === undefined;
-      return [];
-    });
-    return !seen.isMissing;
-  } catch (error) {
-    if (seen.isMissing || (error instanceof DomainError && error.kind === 'not-found')) return false;
-    throw error;
-  }
+/** Rejects with `order_not_found`. */
+export const readOrder = async (orders: OrderRepository, orderId: string): Promise<Order> => {
+  const order = await orders.read(orderId);
+  if (!order) throw orderNotFound();
+  return order;
 };

@@ -45,7 +45,9 @@ describe('orders in PostgreSQL', () => {
       voucherCode: null,
       discount: '0.00',
     };
-    return repository.change(idOf(index), (order) => decide({ type: 'place', placement, actor: userId, at }, order));
+    return repository.change(idOf(index), (order) =>
+      decide({ type: 'place', placement, approvers: [], actor: userId, at }, order),
+    );
   };
   const list = (query: Partial<OrderListQuery> = {}) => queries.list('ada', { limit: 20, ...query });
   const numbers = (orders: readonly { readonly id: string }[]) => orders.map(({ id }) => Number(id.slice(-12)));

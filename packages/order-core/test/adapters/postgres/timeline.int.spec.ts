@@ -48,7 +48,7 @@ describe('The timeline of an order', () => {
 
   const place = () => {
     const placement = { ...money, description: '', items: [], paymentMode: 'auto', voucherCode: null, discount: '0.00' } as const;
-    return orders.change(orderId, (order) => decide({ type: 'place', placement, actor: 'ada', at }, order));
+    return orders.change(orderId, (order) => decide({ type: 'place', placement, approvers: [], actor: 'ada', at }, order));
   };
   const read = async () => (await history.history({ orderId, userId: 'ada' })).data;
   const types = async () => (await read()).map(({ type }) => type);

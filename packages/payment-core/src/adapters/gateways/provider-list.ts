@@ -15,7 +15,7 @@ export abstract class ProviderSettings {
   /** From PAYMENT_PROVIDERS. By default, all are offered. */
   abstract readonly offered: readonly string[] | undefined;
   /** How long a call of a gateway may take. */
-  abstract readonly timeoutMs: number | undefined;
+  abstract readonly timeoutMs: number;
 }
 
 type BoundProvider = PaymentProvider & { readonly gateway: PaymentGateway };

@@ -6,7 +6,6 @@ import { PaymentGateway } from '../../application/ports/payment-gateway.js';
 import { PaymentProviders, ProviderDirectory } from '../../application/ports/providers.js';
 import { PaymentHttpSettings } from '../../application/ports/settings.js';
 import type { ServiceSettings } from '../../settings.js';
-import { adaptersOfInterceptedGateway } from '../legacy/direct-wiring.js';
 import { findCardEntryProblem, findMissingMethod, MissingGateway } from './checks/startup-checks.js';
 import { rememberOwnerOfEarlierPayments } from './earlier-payments.js';
 import { type KeyMode, modeOfKey, rememberKeyMode, rememberSimulation } from './key-mode.js';
@@ -33,7 +32,7 @@ abstract class GatewayChoice {
 /** Binds the gateway that the settings choose. Like a team's own provider, each has a class, and may have routes and background work. */
 export const wireGateway = ({ use, provide, value }: Wiring, settings: ServiceSettings): void => {
   const { gateway, providers, simulation, stripe, stripeMethods, allowedKeyMode } = settings;
-  const takesMoreThanCards = stripe && stripeMethods?.some((method) => method !== 'card');
+  const takesMoreThanCards = stripe && stripeMethods.some((method) => method !== 'card');
   value(ProviderSettings, { ...providers, main: gateway, ...(takesMoreThanCards && { mainLabel: 'Stripe' }) });
   if (stripe) {
     value(Stripe, stripeClient(stripe));
@@ -60,8 +59,6 @@ export const wireGateway = ({ use, provide, value }: Wiring, settings: ServiceSe
 export const gatewayAdapters = (get: Resolve): GatewayAdapters => {
   const choice = get(GatewayChoice);
   const isReplaced = !(get(PaymentGateway) instanceof choice.type);
-  const intercepted = adaptersOfInterceptedGateway(get, choice.setting, isReplaced);
-  if (intercepted) return intercepted;
   const problem = findProblem(get, choice.setting, isReplaced);
   if (problem !== undefined) throw new ConfigurationError([problem]);
   const owner = {

@@ -8,10 +8,7 @@ import { anonymizeReference } from '../../domain/typed-references.js';
 export const isOwnAnswer = `split_part(id, ' ', 1) in (id, 'payment')`;
 
 /** Covers the log, the view and the stored responses of these orders. Safe to repeat. */
-export const eraseTypedReferences = async (
-  database: Pick<OperatedDatabase, 'query'>,
-  orderIds: readonly string[],
-): Promise<void> => {
+export const eraseTypedReferences = async (database: OperatedDatabase, orderIds: readonly string[]): Promise<void> => {
   const read = (text: string, ids = orderIds): Promise<Row[]> => database.query<Row>({ text, values: [ids] });
   const events = await read(eventsSql);
   if (events.length === 0) return;

@@ -2,7 +2,7 @@ import { endedDisputeCases, type PaymentCase, sentUnpaidCase, unbalancedCase, un
 import type { OperatedDatabase } from '@ordermill/service-kit';
 
 /** What waits for an admin: the nearest deadline first, then the oldest. Answered disputes come last. */
-export const readOpenCases = async (database: Pick<OperatedDatabase, 'query'>): Promise<readonly PaymentCase[]> =>
+export const readOpenCases = async (database: OperatedDatabase): Promise<readonly PaymentCase[]> =>
   sortByUrgency([
     ...(await readRefundAndDisputeCases(database)),
     ...(await readUnpaidCases(database)),
@@ -10,7 +10,7 @@ export const readOpenCases = async (database: Pick<OperatedDatabase, 'query'>): 
     ...(await readUndecidedCases(database)),
   ]);
 
-export const sortByUrgency = (cases: readonly PaymentCase[]): readonly PaymentCase[] => {
+const sortByUrgency = (cases: readonly PaymentCase[]): readonly PaymentCase[] => {
   const deadlineOf = ({ dueBy }: PaymentCase): number => (dueBy === null ? Number.MAX_SAFE_INTEGER : Date.parse(dueBy));
   return cases.toSorted(
     (a, b) =>
@@ -67,12 +67,10 @@ const isUnbalanced = 'imbalance is not null';
 const isUndecided = 'undecided_since is not null';
 const isSentUnpaid = `withdrawal @> '{"case":"open"}' and status = 'pending'`;
 
-/** SQL: whether `readOpenCases` lists a row of `payments`. Columns that the database of an earlier release lacks are read as null. */
-export const hasOpenCase = `exists (
-  select from jsonb_to_record(to_jsonb(payments)) as payment (disputes jsonb, imbalance jsonb, undecided_since text, withdrawal jsonb)
-  where ${isUnbalanced} or ${isUndecided} or (${isSentUnpaid}) or exists (${casesOfRefundsAndDisputes}))`;
+/** SQL: whether `readOpenCases` lists a row of `payments`. */
+export const hasOpenCase = `(${isUnbalanced} or ${isUndecided} or (${isSentUnpaid}) or exists (${casesOfRefundsAndDisputes}))`;
 
-const readUnbalancedCases = (database: Pick<OperatedDatabase, 'query'>): Promise<readonly PaymentCase[]> =>
+const readUnbalancedCases = (database: OperatedDatabase): Promise<readonly PaymentCase[]> =>
   database.query<PaymentCase>({
     text: `select 'payment' as kind, $1::text as id, order_id::text as "orderId", imbalance ->> 'amount' as amount,
              imbalance ->> 'currency' as currency, $1::text as reason, imbalance ->> 'direction' as direction, null as "dueBy",
@@ -82,7 +80,7 @@ const readUnbalancedCases = (database: Pick<OperatedDatabase, 'query'>): Promise
     values: [unbalancedCase],
   });
 
-const readUndecidedCases = (database: Pick<OperatedDatabase, 'query'>): Promise<readonly PaymentCase[]> =>
+const readUndecidedCases = (database: OperatedDatabase): Promise<readonly PaymentCase[]> =>
   database.query<PaymentCase>({
     text: `select 'payment' as kind, $1::text as id, order_id::text as "orderId", amount::text, currency, $1::text as reason,
              null as "dueBy", false as answered, false as pending, false as refundable,
@@ -91,7 +89,7 @@ const readUndecidedCases = (database: Pick<OperatedDatabase, 'query'>): Promise<
     values: [undecidedCase],
   });
 
-export const readUnpaidCases = (database: Pick<OperatedDatabase, 'query'>): Promise<readonly PaymentCase[]> =>
+const readUnpaidCases = (database: OperatedDatabase): Promise<readonly PaymentCase[]> =>
   database.query<PaymentCase>({
     text: `select 'payment' as kind, $1::text as id, order_id::text as "orderId", withdrawal ->> 'amount' as amount, currency,
              $1::text as reason, null as "dueBy", false as answered, false as pending, false as refundable,
@@ -100,7 +98,7 @@ export const readUnpaidCases = (database: Pick<OperatedDatabase, 'query'>): Prom
     values: [sentUnpaidCase],
   });
 
-export const readRefundAndDisputeCases = (database: Pick<OperatedDatabase, 'query'>): Promise<readonly PaymentCase[]> =>
+const readRefundAndDisputeCases = (database: OperatedDatabase): Promise<readonly PaymentCase[]> =>
   database.query<PaymentCase>({
     // The three conditions on `payments` are those of partial indexes.
     text: `select kind, item ->> 'id' as id, order_id::text as "orderId", found.amount,

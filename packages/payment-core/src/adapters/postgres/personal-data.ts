@@ -1,6 +1,5 @@
 import type { Refund } from '@ordermill/contracts';
 import type { OperatedDatabase, PersonalData } from '@ordermill/service-kit';
-import { hasTable } from '../legacy/older-databases.js';
 import { isOwnAnswer } from './erase-references.js';
 import { hasOpenCase } from './open-cases.js';
 
@@ -13,18 +12,17 @@ export const paymentData: PersonalData = {
   rows: `select *, ${gatewayIdSql} as gateway_id from payments where user_id = $1 order by created_at`,
   // An order on credit is confirmed before it is paid. A withdrawn payment never expires, so it ends when an admin closes its case.
   // Money that is still on its way for a cancelled order will need a refund.
-  // `to_jsonb(payments)` reads a column that may be missing: see `legacy/older-databases.ts`.
-  orders: `select order_id::text as id, (status = 'pending' and not to_jsonb(payments) @> '{"withdrawal":{"case":"closed"}}')
+  orders: `select order_id::text as id, (
+             (status = 'pending' and withdrawal ->> 'case' is distinct from 'closed')
              or (status = 'confirmed' and policy = 'credit-limit')
-             or to_jsonb(payments) @> jsonb_build_object('processing_version', version)
+             or processing_version = version
              or refunds @> '[{"status":"pending"}]'
-             or ${hasOpenCase} as open
+             or ${hasOpenCase}) is true as open
            from payments where user_id = $1`,
-  erase: async ({ userId, pseudonym, orderIds, erased }, database) => {
-    const hasNotes = await hasTable(database, 'refund_notes');
+  erase: ({ userId, pseudonym, orderIds, erased }) => {
     const notes = `refund_notes where order_id = any(${orderIds}::text[]::uuid[])`;
     // The answer about one refund has the refund's id instead of the order's.
-    const ids = hasNotes ? `${orderIds}::text[] || array(select refund_id from ${notes})` : orderIds;
+    const ids = `${orderIds}::text[] || array(select refund_id from ${notes})`;
     // A payment contains its refunds, so its rules also cover the response about one refund.
     const body = erased('body', `(case when body like '{"url":%' then 'checkout response' else 'payment response' end)`);
     return [
@@ -36,13 +34,9 @@ export const paymentData: PersonalData = {
       `update eventing.event_log set stream = 'credit-' || ${pseudonym}, subject = ${pseudonym},
          version = version + (select coalesce(max(version), 0) from eventing.event_log where stream = 'credit-' || ${pseudonym})
        where stream = 'credit-' || ${userId}`,
-      ...(hasNotes ? [`delete from ${notes}`] : []),
-      ...((await hasTable(database, 'order_references'))
-        ? [`delete from order_references where order_id = any(${orderIds}::text[]::uuid[])`]
-        : []),
-      ...((await hasTable(database, 'simulated_checkouts'))
-        ? [`update simulated_checkouts set return_url = 'erased' where order_id::text = any(${orderIds})`]
-        : []),
+      `delete from ${notes}`,
+      `delete from order_references where order_id = any(${orderIds}::text[]::uuid[])`,
+      `update simulated_checkouts set return_url = 'erased' where order_id::text = any(${orderIds})`,
     ];
   },
 };
@@ -52,7 +46,6 @@ export const withRefundNotes = async (
   database: OperatedDatabase,
   payments: readonly Readonly<Record<string, unknown>>[],
 ): Promise<readonly Readonly<Record<string, unknown>>[]> => {
-  if (!(await hasTable(database, 'refund_notes'))) return payments;
   const rows = await database.query<{ orderId: string; id: string; note: string; notedBy: string }>({
     text: 'select order_id::text as "orderId", refund_id as id, note, noted_by as "notedBy" from refund_notes where order_id = any($1::uuid[])',
     values: [payments.map(({ orderId }) => orderId)],

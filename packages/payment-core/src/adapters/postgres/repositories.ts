@@ -55,6 +55,10 @@ export class PostgresPaymentRepository
     });
   }
 
+  inOwnTransaction<Result>(work: () => Promise<Result>): Promise<Result> {
+    return this.transactions.inOwnTransaction(() => this.transactions.run(work));
+  }
+
   isInHandler(): boolean {
     return this.transactions.isInHandler();
   }

@@ -25,7 +25,7 @@ export const commitWhenPayable = async (
 ): Promise<StoredPayment> => {
   const since = clock.now().getTime();
   // The event that creates the payment may be queued behind a handler, so a handler fails at once and is retried.
-  const maxUnknownMs = payments.isInHandler?.() ? 0 : untilKnownMs;
+  const maxUnknownMs = payments.isInHandler() ? 0 : untilKnownMs;
   for (;;) {
     const now = clock.now();
     let seen: PaymentState;

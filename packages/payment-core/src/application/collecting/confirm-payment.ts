@@ -5,7 +5,6 @@ import { decideCredit } from '../../domain/credit.js';
 import { decide } from '../../domain/decide.js';
 import { leftOf, type Payment, type PaymentState, type StoredPayment } from '../../domain/payment.js';
 import { anonymizeReference } from '../../domain/typed-references.js';
-import { inOwnTransaction } from '../legacy/released-ports.js';
 import type { CreditRepository, PaymentRepository } from '../ports/repositories.js';
 import { commitWhenPayable } from './commit-when-payable.js';
 import type { PayOnPage } from './pay-on-page.js';
@@ -34,7 +33,7 @@ export class ConfirmPayment {
   async execute(input: ConfirmPaymentInput): Promise<Payment> {
     const { orderId, reference, amount, late, again, confirmedBy } = parseInput(confirmInput, input);
     // The page may be paid although its webhook has not come. That payment is committed even if this request is then refused.
-    await inOwnTransaction(this.payments, orderId, () => this.payOnPage.follow(orderId));
+    await this.payments.inOwnTransaction(() => this.payOnPage.follow(orderId));
 
     const anonymousReference = await anonymizeReference(orderId, reference);
     const receipt = { reference, anonymousReference, amount, late, again, actor: confirmedBy };

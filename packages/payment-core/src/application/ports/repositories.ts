@@ -25,8 +25,10 @@ export abstract class PaymentRepository {
     decide: (payment: PaymentState) => readonly PaymentEvent[],
     also?: (payment: PaymentState) => Promise<unknown>,
   ): Promise<PaymentState>;
+  /** Commits the changes of `work` at once, so that they stay even if the caller's transaction fails. */
+  abstract inOwnTransaction<Result>(work: () => Promise<Result>): Promise<Result>;
   /** Whether the caller is a handler of the payment service, which holds up the service's other events. */
-  isInHandler?(): boolean;
+  abstract isInHandler(): boolean;
 }
 
 /** Stores what each user owes. */

@@ -14,7 +14,7 @@ export abstract class PaymentSettings {
   /** Milliseconds until an unpaid payment expires. */
   abstract readonly expiry: number;
   /** How long an order waits for a payment that its provider is processing. */
-  abstract readonly processingMs?: number;
+  abstract readonly processingMs: number;
   /** Replaces the default limit of a waiver in the currencies that it names. */
   abstract readonly waiverLimits?: WaiverLimits;
 }

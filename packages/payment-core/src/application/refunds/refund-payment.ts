@@ -5,7 +5,7 @@ import { conflict, onlyProvider, type Payment, type StoredPayment, sumOf } from 
 import { idOfPartByHand } from '../../domain/refunds/new-refunds.js';
 import { findRefund, getStoredRefund, wasRemoved } from '../../domain/refunds/stored-refunds.js';
 import { changeAsAdmin } from '../change-as-admin.js';
-import type { AnyGateway } from '../legacy/released-ports.js';
+import type { RoutedGateway } from '../ports/providers.js';
 import type { RefundIds, RefundNotes } from '../ports/refunds.js';
 import type { PaymentRepository, UnitOfWork } from '../ports/repositories.js';
 
@@ -47,7 +47,7 @@ const refundInput = refundBody.extend({
 export class RefundPayment {
   constructor(
     private readonly payments: PaymentRepository,
-    private readonly gateway: AnyGateway,
+    private readonly gateway: RoutedGateway,
     private readonly notes: RefundNotes,
     private readonly ids: RefundIds,
     private readonly clock: Clock,
@@ -103,7 +103,7 @@ const parseAmount = (amount: string | number | undefined, currency: string): str
   return formatMoney(money);
 };
 
-const expectRefundable = (gateway: AnyGateway, payment: StoredPayment, amount: string): void => {
+const expectRefundable = (gateway: RoutedGateway, payment: StoredPayment, amount: string): void => {
   const { currency } = payment;
   const wasPaidAtGateway = payment.reference !== null;
   if (wasPaidAtGateway && !gateway.supportsAmount({ amount, currency, ...onlyProvider(payment) }))

@@ -4,7 +4,6 @@ import { confirmRefund, discardRefund, retryRefund } from '../../domain/refunds/
 import { getRefund, getStoredRefund, isOfManualSurplus } from '../../domain/refunds/stored-refunds.js';
 import { anonymizeReference } from '../../domain/typed-references.js';
 import { type AdminRequest, changeAsAdmin } from '../change-as-admin.js';
-import { inOwnTransaction } from '../legacy/released-ports.js';
 import type { PaymentRepository } from '../ports/repositories.js';
 import { atProviderOf, type RecordReports } from '../record-reports.js';
 import type { RefundPaymentResult } from './refund-payment.js';
@@ -50,6 +49,6 @@ export class ResolveStoppedRefund {
     const payment = await this.payments.read(orderId);
     if (payment && isOfManualSurplus(payment, refundId.toLowerCase())) return;
     const charge = payment && getRefund(payment, refundId).charge;
-    await inOwnTransaction(this.payments, orderId, () => this.recordReports.execute(orderId, charge && atProviderOf(charge)));
+    await this.payments.inOwnTransaction(() => this.recordReports.execute(orderId, charge && atProviderOf(charge)));
   }
 }

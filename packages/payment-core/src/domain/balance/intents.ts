@@ -3,7 +3,7 @@
 // and so `balance.ts` finds the difference. Numbers are in minor units.
 import { hasFurtherLoss, owedOf, totalOwedOf } from '../disputes/stored-disputes.js';
 import type { PaymentEvent, PaymentEventOf } from '../events.js';
-import { isDiscard } from '../legacy/unmarked-discards.js';
+import { isDiscard } from '../refunds/refund-events.js';
 import { inMinorUnits, type Intent, leftOf, type StoredPayment } from '../payment.js';
 import { hasRequest, isStopped, type Refund } from '../refunds/refund.js';
 import { findRefund, kindOf } from '../refunds/stored-refunds.js';

@@ -1,6 +1,6 @@
 // How the events of a dispute change a payment. `reconcile` decides which of these events happen.
 import type { PaymentEventOf } from '../events.js';
-import { noteEarlierLoss } from '../legacy/unrecorded-cancellations.js';
+import { noteEarlierLoss } from './unrecorded-cancellations.js';
 import { inMinorUnits, leftOf, netRepaymentOf, onlyProvider, type StoredDispute, type StoredPayment } from '../payment.js';
 import { findRefund, removeRefund } from '../refunds/stored-refunds.js';
 import { regainAll, regainPart } from './late-wins.js';

@@ -16,7 +16,7 @@
 //
 // If the order had been cancelled, all 100.00 would be owed after the win. The win neither restores a refund that the
 // loss removed nor resumes one that it stopped: an admin decides.
-import { mayBeCancelledByEarlierLoss } from '../legacy/unrecorded-cancellations.js';
+import { mayBeCancelledByEarlierLoss } from './unrecorded-cancellations.js';
 import { leftOf, lostAmountOf, lostDisputesOf, type StoredPayment } from '../payment.js';
 import {
   coveredOf,

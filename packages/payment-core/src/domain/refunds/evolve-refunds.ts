@@ -3,7 +3,7 @@ import { balanceOf, orderAccountOf } from '../balance/balance.js';
 import { coverByLoss, reduceOwed } from '../disputes/late-wins.js';
 import { coveredOf, hasFurtherLoss, lossOf, totalOwedOf, withCovered } from '../disputes/stored-disputes.js';
 import type { PaymentEventOf } from '../events.js';
-import { isDiscard } from '../legacy/unmarked-discards.js';
+import { isDiscard } from './refund-events.js';
 import { inMinorUnits, isAllWaived, leftOf, receivedOf, type StoredPayment, sumOf } from '../payment.js';
 import { failures, hasRequest, isPaid, type Refund } from './refund.js';
 import {

@@ -3,7 +3,7 @@ import { compareMoney, DomainError, formatMoney, type Money, parseMoney, subtrac
 import { orderAccountOf } from '../balance/balance.js';
 import { lateWinOf, lossOf } from '../disputes/stored-disputes.js';
 import type { EventMetadata, PaymentEvent, PaymentEventOf } from '../events.js';
-import { hasSettledEarlierLoss } from '../legacy/unrecorded-cancellations.js';
+import { hasSettledEarlierLoss } from '../disputes/unrecorded-cancellations.js';
 import { conflict, firstPaymentOf, isOnCredit, leftOf, type StoredPayment, sumOf } from '../payment.js';
 import { refundResized } from './refund-events.js';
 import { isReversed, reversed, withReversal } from './reversal.js';

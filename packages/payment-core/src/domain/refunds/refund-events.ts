@@ -42,3 +42,7 @@ const describeRefund = ({ userId }: StoredPayment, refund: Refund): EventData<'p
   ...(refund.number !== undefined && { number: refund.number }),
   ...onlyProvider(refund.charge),
 });
+
+/** Whether an admin has discarded the refund. Releases up to 0.6.0 did not store `discarded`, so there any resize by a person counts. */
+export const isDiscard = ({ actor, data }: PaymentEventOf<'payment.refund-resized'>): boolean =>
+  data.discarded ?? actor !== 'payment';

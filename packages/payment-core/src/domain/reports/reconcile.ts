@@ -1,5 +1,5 @@
 import type { EventMetadata, PaymentEvent } from '../events.js';
-import { withAssumedRefunds } from '../legacy/assumed-refunds.js';
+import { withAssumedRefunds } from './assumed-refunds.js';
 import type { StoredCapture, StoredPayment } from '../payment.js';
 import { isReversed, reversed } from '../refunds/reversal.js';
 import { announceDisputes, bookLosses, closeDispute, findNewOutcomes, undoLossesOfWonDisputes } from './follow-disputes.js';

@@ -720,8 +720,7 @@ describe('The books of a merchant', () => {
         orderIds: `array['${id}']`,
         erased: (json: string) => `${json}::text`,
       };
-      for (const text of await paymentData.erase(sql, { query: async () => [], columnsOf: async () => ['order_id'] }))
-        await service.database.query({ text });
+      for (const text of paymentData.erase(sql)) await service.database.query({ text });
       expect((await entriesOf(id))[0]).to.include({ orderReference: null, reference: 'transfer 7' });
     });
   });

@@ -29,7 +29,7 @@ describe('Stored payments', () => {
     const clock = { now: () => new Date() };
     const payments = new PostgresPaymentRepository(unitOfWork);
     const credits = new PostgresCreditRepository(unitOfWork);
-    const request = new RequestPayment(payments, credits, clock, { policy, seed, expiry: 60_000 });
+    const request = new RequestPayment(payments, credits, clock, { policy, seed, expiry: 60_000, processingMs: 60_000 });
     const charge = sandbox.stub().resolves({ status: 'captured', reference });
     const gateway = { charge };
     const pay = new PayByCard(payments, { ...gateway, forCards: {} }, clock, {});
@@ -118,7 +118,7 @@ const openReplica = async (replicaOf?: string) => {
   const clock = { now: () => new Date() };
   const credits = new PostgresCreditRepository(unitOfWork);
   const policy = { amount: '1000.00', currency: 'EUR' };
-  const settings = { policy, seed: 's', expiry: 1 };
+  const settings = { policy, seed: 's', expiry: 1, processingMs: 1 };
   const request = new RequestPayment(new PostgresPaymentRepository(unitOfWork), credits, clock, settings);
   const free = new FreeCredit(credits, clock);
   const pay = (index: number, userId: string, amount: string) =>

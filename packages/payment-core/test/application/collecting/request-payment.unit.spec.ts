@@ -16,7 +16,7 @@ const orderOf = (userId: string, amount: string, discount = '0.00') =>
 const createService = (policy: PaymentSettings['policy']) => {
   const payments = new InMemoryStreams<PaymentState, PaymentEvent>(undefined, evolve);
   const credits = new InMemoryStreams<Credit, CreditEvent>(undefined, evolveCredit);
-  const request = new RequestPayment(payments, credits, clock, { policy, seed: 's', expiry: 1_000 });
+  const request = new RequestPayment(payments, credits, clock, { policy, seed: 's', expiry: 1_000, processingMs: 1 });
   return { payments, credits, request };
 };
 

@@ -5,6 +5,7 @@ import type { Voucher, VoucherEvent, VoucherState } from '../../domain/voucher.j
 
 /** Stores the events of a decision together with the view and the timers, atomically. An order has at most one voucher; codes are unique. */
 export abstract class VoucherRepository {
+  abstract read(orderId: string): Promise<VoucherState>;
   /** `decide` runs again after a conflict with another change, or when its code is taken. */
   abstract change(orderId: string, decide: (voucher: VoucherState) => readonly VoucherEvent[]): Promise<VoucherState>;
   /** As `change`, for a new voucher: an adapter need not read it first. */

@@ -29,9 +29,8 @@ const isId = new RegExp(`^${uuidPattern}$`);
  *
  * `turn` is an optimistic lock: a replica writes its keys only if `turn` has not changed since it read the orders.
  *
- * Earlier releases write fewer kinds of keys, and advance `turn` without `complete_turn_v2`. If the two differ, any order may lack keys, so
- * the keys of all orders are rewritten in the background. Lists do not wait for that rewrite. 0.5.0 watches `complete_turn` in the same way,
- * so each write advances that column too.
+ * If `turn` differs from `complete_turn_v2`, as after a rebuild or in data from before 0.6.0, any order may lack keys. The keys of all orders
+ * are then rewritten in the background, and lists do not wait for that.
  */
 export class OrderKeys implements Background {
   private readonly stopping = new AbortController();
@@ -188,7 +187,7 @@ const readOrders = `
 // continues. If another replica has taken the turn, `taken` is empty, and the statement changes nothing.
 const writeKeys = `
   with taken as (
-      update order_keys_turn set turn = turn + 1, complete_turn = turn + 1, complete_turn_v2 = turn + 1, rewrite_from_v2 = $4
+      update order_keys_turn set turn = turn + 1, complete_turn_v2 = turn + 1, rewrite_from_v2 = $4
       where turn = $1 returning 1),
     done as (delete from order_changes where position = any($2::bigint[]) and exists (select from taken)),
     entry as (

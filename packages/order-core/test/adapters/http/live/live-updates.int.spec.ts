@@ -6,7 +6,8 @@ import type { Database } from '@ordermill/eventing/event-sourcing';
 import { openTestDatabase } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import sinon from 'sinon';
-import { LiveUpdates } from '../../../../src/adapters/legacy/released-adapters.js';
+import { LiveUpdates } from '../../../../src/adapters/http/live/live-updates.js';
+import { PostgresOrderChanges } from '../../../../src/adapters/postgres/changes/order-changes.js';
 import { recordedStreamOf } from '../../../../src/adapters/postgres/recorded-streams.js';
 import { orderModule } from '../../../../src/order.module.js';
 
@@ -20,7 +21,7 @@ describe('Live updates', () => {
   beforeEach(async () => {
     const opened = await openTestDatabase(orderModule);
     database = opened.database;
-    live = new LiveUpdates(opened.unitOfWork);
+    live = new LiveUpdates(new PostgresOrderChanges(opened.unitOfWork));
     server = createServer().listen(0, '127.0.0.1');
     await once(server, 'listening');
   });

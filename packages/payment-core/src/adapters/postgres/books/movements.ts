@@ -1,7 +1,6 @@
 // The ledger is a reading of the event log, and has no table. An event moves money at most once, and its movement depends only
 // on the events before it in its stream, so an entry never changes.
 import { decimalsOf } from '@ordermill/kernel';
-import { takenOffInvoice } from '../../legacy/older-databases.js';
 
 /**
  * SQL: whether a row of the log may move money. The condition on `type` matches the partial index `event_log_ledger`. In a shared log, other
@@ -29,6 +28,10 @@ const outAfter = (event: string): string => `case
 const earlierEvents = `(
   select version, type, data from eventing.event_log where stream = event.stream and version < event.version offset 0) earlier`;
 
+/** SQL. Earlier releases recorded a refund of an unpaid order on credit. It moved no money, and made the invoice smaller. */
+const takenOffInvoice = `case when event.data #>> '{decision,policy}' = 'elsewhere' and not event.data ? 'repayment' then (
+  select sum((data ->> 'amount')::numeric) from ${earlierEvents} where type = 'payment.refunded' and not data ? 'surplus') end`;
+
 const paysOrder = (event: string): string =>
   `${event}.type = 'payment.confirmed' and ${event}.data #>> '{decision,policy}' <> 'credit-limit'`;
 
@@ -42,7 +45,7 @@ const isWithdrawal = `event.type in ('payment.confirmation-withdrawn', 'payment.
  */
 export const movement = `lateral (
   select 'payment' as kind,
-    (event.data ->> 'amount')::numeric - coalesce((event.data ->> 'waived')::numeric, 0) - coalesce(${takenOffInvoice(earlierEvents)}, 0) as amount,
+    (event.data ->> 'amount')::numeric - coalesce((event.data ->> 'waived')::numeric, 0) - coalesce(${takenOffInvoice}, 0) as amount,
     event.data ->> 'currency' as currency
   where ${paysOrder('event')} or event.type = 'payment.surplus-received'
 

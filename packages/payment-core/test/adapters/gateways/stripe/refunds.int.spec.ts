@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { listOpenCases } from '../../../../src/adapters/postgres/operations.js';
+import { readOpenCases } from '../../../../src/adapters/postgres/operations.js';
 import type { FakeStripe } from '../../../support/fake-stripe.js';
 import { type PaymentService, startWithStripe } from '../../../support/payment-service.js';
 import { disputeDeadline } from '../../../support/stripe-objects.js';
@@ -117,10 +117,7 @@ describe('Refunds and disputes at Stripe', () => {
     await service.polled(id);
     stripe.objects.failRefunds(id, { status: 'failed' });
     await stripe.webhooks.deliver();
-    const cases = await listOpenCases({
-      columnsOf: async () => ['disputes'],
-      query: (statement) => service.database.query(statement),
-    });
+    const cases = await readOpenCases(service.database);
     expect(cases.find(({ orderId }) => orderId === id)).to.include({ amount: '2000', currency: 'JPY' });
   });
 

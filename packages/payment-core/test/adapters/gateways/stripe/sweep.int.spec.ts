@@ -53,8 +53,7 @@ describe('The sweep of Stripe', () => {
     expect(reports()).to.have.length(1);
     expect(reports()[0]).to.contain(reference);
 
-    const listed = () =>
-      listUnknownPayments({ query: (statement) => service.database.query(statement), columnsOf: async () => ['reference'] });
+    const listed = () => listUnknownPayments(service.database);
     // The sweep logs the money before it stores the row.
     expect(await until(listed, ({ length }) => length > 0)).to.deep.equal([
       { reference, orderId, amount: '20.00', currency: 'EUR' },

@@ -1,19 +1,23 @@
+import { orderPolicyOperations } from '@ordermill/contracts';
 import { InProcessEventBus, newId } from '@ordermill/eventing/event-sourcing';
 import { InMemoryDeadLetterStore, openTestDatabase } from '@ordermill/testbed/eventing';
-import { Clock, IdGenerator, invalidField } from '@ordermill/kernel';
+import { Clock, IdGenerator } from '@ordermill/kernel';
 import { extendService, type Resolve, wireService, type Wiring } from '@ordermill/service-kit';
 import { expect } from 'chai';
 import sinon from 'sinon';
 import { allPagesOf } from '../../src/adapters/http/exports.js';
+import { FollowDispute } from '../../src/application/follow-dispute.js';
 import { FollowPayment } from '../../src/application/follow-payment.js';
+import { FollowVoucher } from '../../src/application/follow-voucher.js';
+import { TimelineRecorder } from '../../src/application/ports/history.js';
 import { ShipOrder } from '../../src/application/ship-order.js';
 import { pendingApprovalsOf } from '../../src/domain/holds.js';
 import {
   Approvers,
   CancelOrder,
   type CancelOrderInput,
-  decide,
   FulfilOrder,
+  GuardedOrderPolicy,
   ManageOrder,
   orderModule,
   OrderPolicy,
@@ -21,7 +25,6 @@ import {
   OrderRepository,
   PaymentSummaries,
   PlaceOrder,
-  PostgresTimeline,
   ReadOrders,
   ShopRules,
   Timeline,
@@ -29,6 +32,9 @@ import {
 
 class OwnPlaceOrder extends PlaceOrder {}
 class OwnCancelOrder extends CancelOrder {}
+
+const withOwnPlaceOrder = ({ provide }: Wiring): void =>
+  provide(PlaceOrder, OwnPlaceOrder, OrderRepository, IdGenerator, Clock, Approvers, GuardedOrderPolicy);
 
 const money = { userId: 'ada', amount: '20.00', currency: 'EUR' };
 const failure = (work: Promise<unknown>): Promise<unknown> => work.catch((error: unknown) => error);
@@ -55,65 +61,59 @@ describe('The order service with classes of a team', () => {
     return get;
   };
 
-  it('holds a new order once for each approver, however it is placed', async () => {
-    const get = start(({ provide }) => provide(PlaceOrder, OwnPlaceOrder, OrderRepository, IdGenerator, Clock));
-    const bySubclass = await get(PlaceOrder).execute(money);
-    const placement = { ...money, description: '', items: [], paymentMode: 'auto', voucherCode: null, discount: '0.00' } as const;
-    const byDecision = await get(OrderRepository).change(newId(), (order) =>
-      decide({ type: 'place', placement, actor: 'ada', at: new Date().toISOString() }, order),
+  it('holds an order of a subclass once for each approver', async () => {
+    const order = await start(withOwnPlaceOrder)(PlaceOrder).execute(money);
+    expect(pendingApprovalsOf(order)).to.have.members(['inventory', 'fraud']);
+    expect(order.version).to.equal(3);
+  });
+
+  it('places no order through a JavaScript subclass that lacks the approvers or the guard of the policy', async () => {
+    const countOrders = () => server.database.query({ text: 'select count(*) from orders' });
+    const before = await countOrders();
+    for (const rest of [[], [Approvers], [Approvers, OrderPolicy]]) {
+      const tokens = rest as unknown as [typeof Approvers, typeof GuardedOrderPolicy];
+      const get = start(({ provide }) => provide(PlaceOrder, OwnPlaceOrder, OrderRepository, IdGenerator, Clock, ...tokens));
+      expect(await failure(get(PlaceOrder).execute(money))).to.be.instanceOf(TypeError);
+    }
+    expect(await countOrders()).to.deep.equal(before);
+  });
+
+  it('tells the portal of custom rules if the policy or PlaceOrder is replaced', async () => {
+    const isCustom = async (replace?: (wiring: Wiring) => void): Promise<unknown> => {
+      const { router } = orderModule.adapters(start(replace));
+      const route = router.stack.find(({ path }) => path === orderPolicyOperations.getOrderPolicy.path);
+      const state = { principal: { userId: 'ada', roles: [] } };
+      const ctx = { state, request: {}, params: {}, query: {}, headers: {}, get: () => '', body: { isCustom: undefined } };
+      await route?.stack.at(-1)?.(ctx as never, () => Promise.resolve());
+      return ctx.body.isCustom;
+    };
+    expect(await isCustom()).to.equal(false);
+    expect(await isCustom(({ value }) => value(OrderPolicy, new OrderPolicy()))).to.equal(true);
+    expect(await isCustom(withOwnPlaceOrder)).to.equal(true);
+  });
+
+  it('calls a replaced CancelOrder from its handlers too', async () => {
+    const cancelOrder = sinon.createStubInstance(CancelOrder);
+    const get = start(({ value }) => value(CancelOrder, cancelOrder));
+    await get(FollowPayment).declined('o1');
+    await get(FollowVoucher).rejected('o1', 'expired');
+    await get(FollowDispute).closed('o1', { disputeId: 'du_1', outcome: 'lost', reversed: true }, 4);
+    expect([cancelOrder.afterFailure.callCount, cancelOrder.afterRefund.callCount]).to.deep.equal([2, 1]);
+  });
+
+  it('does not let a customer cancel a sent order through a subclass', async () => {
+    const get = start(
+      ({ provide }) => provide(CancelOrder, OwnCancelOrder, OrderRepository, Clock, ShopRules, PaymentSummaries),
+      {
+        ORDER_APPROVALS: undefined,
+      },
     );
-    for (const order of [bySubclass, byDecision, await start()(PlaceOrder).execute(money)]) {
-      expect(pendingApprovalsOf(order)).to.have.members(['inventory', 'fraud']);
-      expect(order.version).to.equal(3);
-    }
-  });
-
-  it('asks the bound policy through a JavaScript subclass that has a field named policy', async () => {
-    class WithOwnPolicy extends PlaceOrder {
-      constructor(orders: OrderRepository, ids: IdGenerator, time: Clock) {
-        super(orders, ids, time);
-        Object.assign(this, { policy: new OrderPolicy() });
-      }
-    }
-    const refusal = invalidField('amount', 'is too low');
-    const get = start(({ provide, value }) => {
-      value(OrderPolicy, { checkOrder: () => Promise.reject(refusal), checkAddress: () => {} });
-      provide(PlaceOrder, WithOwnPolicy, OrderRepository, IdGenerator, Clock);
-    });
-    expect(await failure(get(PlaceOrder).execute(money))).to.equal(refusal);
-  });
-
-  it('does not let a customer cancel a sent order through a subclass without the rules', async () => {
-    const get = start(({ provide }) => provide(CancelOrder, OwnCancelOrder, OrderRepository, Clock), {
-      ORDER_APPROVALS: undefined,
-    });
     const { id: orderId } = await get(PlaceOrder).execute(money);
     await get(FollowPayment).confirmed(orderId, money);
     await get(ShipOrder).send(orderId, 'depot');
     expect(await failure(get(CancelOrder).execute({ orderId, requestedBy: 'ada' }))).to.include({
       code: 'order_not_cancellable',
     });
-  });
-
-  it('does not start if another repository cannot supply what a subclass leaves out, and says what to pass', () => {
-    const change = () => Promise.reject(new Error('This repository is not used.'));
-    const withOwnRepository = (replace: (wiring: Wiring) => void) => () =>
-      start((wiring) => {
-        wiring.value(OrderRepository, { change, start: change });
-        replace(wiring);
-      });
-    expect(withOwnRepository(({ provide }) => provide(PlaceOrder, OwnPlaceOrder, OrderRepository, IdGenerator, Clock))).to.throw(
-      /ignore ORDER_APPROVALS. Pass Approvers/,
-    );
-    expect(withOwnRepository(({ provide }) => provide(CancelOrder, OwnCancelOrder, OrderRepository, Clock))).to.throw(
-      /ignore FULFILMENT=manual.*Pass ShopRules and PaymentSummaries/,
-    );
-    expect(
-      withOwnRepository(({ provide }) => {
-        provide(PlaceOrder, OwnPlaceOrder, OrderRepository, IdGenerator, Clock, Approvers);
-        provide(CancelOrder, OwnCancelOrder, OrderRepository, Clock, ShopRules, PaymentSummaries);
-      }),
-    ).not.to.throw();
   });
 
   it('stores a generated id in lower case, as the routes look for it, and refuses one that is not a UUID', async () => {
@@ -126,13 +126,12 @@ describe('The order service with classes of a team', () => {
     expect(String(await failure(numbering(PlaceOrder).execute(money)))).to.match(/must be a UUID.*IdGenerator/);
   });
 
-  it('reads histories from the Timeline that is bound, or else from a replaced PostgresTimeline', async () => {
+  it('reads histories from the Timeline that is bound', async () => {
     const { id } = await start(() => {})(PlaceOrder).execute(money);
-    const timeline = sinon.createStubInstance(PostgresTimeline, { read: Promise.resolve([]) });
+    const timeline = { read: () => Promise.resolve([]) };
     const countEvents = async (get: ReturnType<typeof start>) => (await get(ReadOrders).history({ orderId: id })).data.length;
     expect(await countEvents(start(() => {}))).to.be.above(0);
     expect(await countEvents(start(({ value }) => value(Timeline, timeline)))).to.equal(0);
-    expect(await countEvents(start(({ value }) => value(PostgresTimeline, timeline)))).to.equal(0);
   });
 
   it('fails a handler or timer whose call of a replaced class never ends, after the deadline of its extension', async () => {
@@ -140,8 +139,8 @@ describe('The order service with classes of a team', () => {
     const hanging = extendService(orderModule, {
       timeoutMs: 90_000,
       wire: ({ value }) => {
-        value(OrderRepository, { change: hang, start: hang });
-        value(PostgresTimeline, sinon.createStubInstance(PostgresTimeline));
+        value(OrderRepository, { read: hang, change: hang, start: hang });
+        value(TimelineRecorder, { record: () => Promise.resolve() });
       },
     });
     const module = extendService(hanging, { wire: () => {} });
@@ -208,7 +207,9 @@ describe('The order service with classes of a team', () => {
           return super.execute({ ...input, reason: 'own_reason' });
         }
       }
-      const get = start(({ provide }) => provide(CancelOrder, WithOwnReason, OrderRepository, Clock));
+      const get = start(({ provide }) =>
+        provide(CancelOrder, WithOwnReason, OrderRepository, Clock, ShopRules, PaymentSummaries),
+      );
       const { id: orderId } = await get(PlaceOrder).execute(money);
       const other = get(CancelOrder).forCustomer('eve');
       for (const body of [{ requestedBy: 'ada' }, { requestedBy: undefined }, { isAdmin: true }, { isStorefront: true }])

@@ -2,7 +2,7 @@ import { formatMoney, parseMoney } from '@ordermill/kernel';
 import { isSameCharge, type StoredCapture, type StoredPayment } from '../payment.js';
 import { beginsAtGateway, type Refund } from '../refunds/refund.js';
 import { refundsOfOrder } from '../refunds/stored-refunds.js';
-import { type GatewayReport, refusalsBefore, type ReportedRefund } from '../reports/report.js';
+import { type GatewayReport, refusalsBefore, type ReportedRefund } from './report.js';
 
 /**
  * A build of 0.1.0 recorded a refund as succeeded when the gateway answered that the charge was refunded already. The report has no entry for
