@@ -16,6 +16,9 @@ export const updateCommands = (page) => {
   });
 };
 
+/** The descriptions of the other groups of commands only repeat those of their subcommands. */
+const describedGroups = ['events', 'projections', 'topology'];
+
 /** @type {(command: Command, parents: string[]) => string[]} */
 const sectionsOf = (command, parents) => {
   const names = [...parents, command.name()];
@@ -25,7 +28,7 @@ const sectionsOf = (command, parents) => {
   });
   return [
     `${'#'.repeat(2 + names.length)} ${code([...names, ...args].join(' '))}`,
-    command.description(),
+    command.commands.length === 0 || describedGroups.includes(command.name()) ? command.description() : '',
     parametersOf(command),
     ...command.commands.flatMap((child) => sectionsOf(child, names)),
   ];
@@ -45,8 +48,21 @@ const parametersOf = (command) => {
   return `As ${code(first.name())}, it takes ${names}.\n\n${listOf(rows.filter((row) => !shared.includes(row)))}`;
 };
 
+/** Many commands have parameters with these meanings, so the page's introduction explains them once. */
+const commonOption = /^(only this service|do not ask( for confirmation)?|maximum number of \w+( letters)? \(default: 50\))$/;
+const listedArgument = /^\w+ from the list$/;
+
 /** @type {(rows: string[][]) => string} */
-const listOf = (rows) => rows.map(([parameter, meaning]) => `- ${parameter}: ${meaning}`).join('\n');
+const listOf = (rows) => {
+  const lines = [];
+  const common = [];
+  for (const [parameter = '', meaning = ''] of rows) {
+    if (commonOption.test(meaning)) common.push(parameter.replace(/ <.*>/, ''));
+    else if (!listedArgument.test(meaning)) lines.push(`- ${parameter}: ${meaning}`);
+  }
+  if (common.length > 0) lines.push(`- ${common.join(', ')}`);
+  return lines.join('\n');
+};
 
 /** @type {(command: Command) => string[][]} */
 const rowsOf = (command) => {

@@ -1,7 +1,7 @@
 // @ts-check
 import { posix } from 'node:path';
 import ts from 'typescript';
-import { code, codeBlock, table, withBlocks } from './markdown.mjs';
+import { code, codeBlock, withBlocks } from './markdown.mjs';
 import { findConstant, parse, readSource } from './source.mjs';
 
 const first = [
@@ -18,9 +18,12 @@ const first = [
 /** Types that only help the compiler to derive others. Users meet them in their editor, which shows the JSDoc. */
 const helperTypes = `
   BeginSaga DataToHandle DataToPublish EventSchemas EventToPublish ExtensionValues InputOf JobStatusOf KnownPattern NewEventOf
-  NewTimerOf OutputOf PatternMatches SagaTypes SchemaIssue SchemaOf SchemaResult Schemas StateToRead StateToStore StrictConsumer
+  NewTimerOf OutputOf PatternMatches SagaTypes Schema SchemaIssue SchemaOf SchemaResult Schemas StateToRead StateToStore StrictConsumer
   StrictConsumerWithoutTransaction StrictEventing StrictSaga TimerToSchedule TypesOf
 `.split(/\s+/);
+
+/** Types that only the optional parts of a `DatabaseClient` use. The author of an adapter meets them in the editor too. */
+const adapterTypes = ['ConnectionEvents', 'Loan', 'OwnConnection', 'TransactionOptions'];
 
 /** @type {(page: string) => string} */
 export const updateLibrary = (page) => {
@@ -31,12 +34,21 @@ export const updateLibrary = (page) => {
   const clients = [...new Set(readSource('eventing/package.json').match(/clients\/\w+/g))].map((client) =>
     sectionOf(`${client}.ts`, /export const (from\w+)/.exec(readSource(`eventing/src/${client}.ts`))?.[1] ?? 'from…'),
   );
-  return withBlocks(page, {
+  const placed = new Set([...first, ...helperTypes, ...adapterTypes]);
+  const updated = withBlocks(page, {
     service: sections(first),
     clients: clients.join('\n\n'),
-    types: sections([...files.keys()].filter((name) => !first.includes(name) && !helperTypes.includes(name)).toSorted()),
+    types: sections([...files.keys()].filter((name) => !placed.has(name)).toSorted()),
   });
+  return withoutRepeatedCode(updated);
 };
+
+/**
+ * Consumers and sagas share methods with `Eventing`, and their comments say so. Such a signature is shown only once.
+ * @type {(page: string) => string}
+ */
+const withoutRepeatedCode = (page) =>
+  page.replaceAll(/```ts\n[^]*?```/g, (block, /** @type {number} */ offset) => (page.indexOf(block) === offset ? block : ''));
 
 /**
  * The file of each name that an entry exports. Paths begin below eventing/src.
@@ -83,7 +95,7 @@ export const sectionOf = (path, name) => {
   const overloads = file.statements.filter(ts.isFunctionDeclaration).filter((node) => node.name?.text === name && !node.body);
   const forms = overloads
     .toReversed()
-    .flatMap((node) => [commentOf(node), codeBlock('ts', `function ${name}${signatureOf(node)}`), ...examplesOf(node)]);
+    .flatMap((node) => [commentOf(node), codeBlock('ts', `function ${name}${signatureOf(node)}`)]);
   if (forms.length > 0) return [`### ${name}`, ...forms].join('\n\n');
   const declaration = findConstant(file, name) ?? typesIn(file).find((node) => node.name?.text === name);
   if (!declaration) throw new Error(`packages/${file.fileName} does not declare ${name}`);
@@ -97,12 +109,12 @@ const detailsOf = (node) => {
   if (isComputedType(node) && commentOf(node) !== '') return [];
   if (!ts.isInterfaceDeclaration(node) && !ts.isClassDeclaration(node)) return [codeBlock('ts', node.getText())];
   const members = [...node.members].filter((member) => !(ts.getCombinedModifierFlags(member) & ts.ModifierFlags.Private));
-  const rows = members.filter(ts.isPropertySignature).map(rowOf);
+  const properties = members.filter(ts.isPropertySignature).map(describeProperty);
   const onlyNarrows = node.heritageClauses !== undefined && members.length > 0 && members.every(isUndescribedMethod);
   const names = new Set(members.map(({ name }) => code(name?.getText() ?? '')));
   return [
     ...(node.heritageClauses ?? []).flatMap(({ types }) => types.map((type) => `Extends ${code(onOneLine(type.getText()))}.`)),
-    rows.length === 0 ? '' : table(['property', 'type', 'meaning'], rows),
+    properties.join('\n'),
     ...(onlyNarrows ? [`It narrows the types of ${[...names].join(', ')}.`] : methodsOf(members)),
   ];
 };
@@ -120,22 +132,27 @@ const isUndescribedMethod = (member) => ts.isMethodSignature(member) && commentO
 /** @type {(type: string) => string} */
 const onOneLine = (type) => type.replaceAll(/\s+/g, ' ').replaceAll('< ', '<').replaceAll(' >', '>');
 
-/** @type {(property: ts.PropertySignature) => string[]} */
-const rowOf = (property) => {
+/** @type {(property: ts.PropertySignature) => string} */
+const describeProperty = (property) => {
   const type = (property.type?.getText() ?? '').replaceAll('readonly ', '').replaceAll(/ \| undefined(?=$|;| })/g, '');
-  return [code(property.name.getText() + (property.questionToken ? '?' : '')), code(type), commentOf(property)];
+  const declaration = code(`${property.name.getText()}${property.questionToken ? '?' : ''}: ${onOneLine(type)}`);
+  const comment = commentOf(property).replaceAll(/\s+/g, ' ');
+  return comment === '' ? `- ${declaration}` : `- ${declaration}. ${comment}`;
 };
 
 /** @type {(members: ts.Node[]) => string[]} */
 const methodsOf = (members) => {
   const methods = members.filter((member) => ts.isMethodDeclaration(member) || ts.isMethodSignature(member));
-  return [...new Set(methods.map(({ name }) => name.getText()))].flatMap((name) => {
+  const optional = methods.filter((method) => method.questionToken).map(({ name }) => name.getText());
+  const required = new Set(methods.map(({ name }) => name.getText()).filter((name) => !optional.includes(name)));
+  const sections = [...required].flatMap((name) => {
     const all = methods.filter((method) => method.name.getText() === name);
     const callable = all.filter((method) => all.length === 1 || !('body' in method && method.body));
     const signatures = callable.map((method) => `function ${name}${signatureOf(method)}`);
-    const heading = all[0]?.questionToken ? `#### ${name} (optional)` : `#### ${name}`;
-    return [heading, codeBlock('ts', signatures.join('\n')), ...callable.map(commentOf), ...callable.flatMap(examplesOf)];
+    return [`#### ${name}`, codeBlock('ts', signatures.join('\n')), ...callable.map(commentOf)];
   });
+  if (optional.length === 0) return sections;
+  return [`Your editor explains the optional methods: ${optional.map(code).join(', ')}.`, ...sections];
 };
 
 /** @type {(node: ts.SignatureDeclaration) => string} */
@@ -146,10 +163,3 @@ const signatureOf = ({ typeParameters, parameters, type }) => {
 
 /** @type {(node: ts.Node) => string} */
 const commentOf = (node) => ts.getTextOfJSDocComment(ts.getJSDocCommentsAndTags(node).find(ts.isJSDoc)?.comment) ?? '';
-
-/** @type {(node: ts.Node) => string[]} */
-const examplesOf = (node) =>
-  ts
-    .getJSDocTags(node)
-    .filter(({ tagName }) => tagName.text === 'example')
-    .flatMap(({ comment }) => ['For example:', codeBlock('ts', ts.getTextOfJSDocComment(comment) ?? '')]);
