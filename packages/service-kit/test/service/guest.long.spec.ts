@@ -2,6 +2,7 @@ import { Database } from '@ordermill/eventing/event-sourcing';
 import { Arrivals, createEmptyDatabase } from '@ordermill/testbed/eventing';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
+import pg from 'pg';
 import { pino } from 'pino';
 import sinon from 'sinon';
 import { createLogger, type EmbeddedServices, startServices } from '../../src/index.js';
@@ -109,9 +110,12 @@ describe('An application that starts the order service beside a running shop', (
   });
 
   it('neither publishes nor records its routes in the database of a shop on RabbitMQ that is down', async () => {
-    const shop = await start([order]);
-    await shop.get(order, Database).query({ text: `update eventing.publishers set transport = 'rabbitmq'` });
-    await shop.stop();
+    // The shop stops first, because a running shop writes its own transport again.
+    await (await start([order])).stop();
+    const client = new pg.Client(urls.order);
+    await client.connect();
+    await client.query(`update eventing.publishers set transport = 'rabbitmq'`);
+    await client.end();
     const database = await startGuest();
     await untilItHasPolled(database);
     expect(await hasLeader(database)).to.equal(false);
