@@ -1,6 +1,6 @@
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type Environment, freePort, mainOf, ShellCommand, startProgram, temporaryDirectory } from '@ordermill/testbed';
+import { type Environment, freePort, mainOf, ShellCommand, startProgram, temporaryDirectory, until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';
 // Commands load this module late, and Mocha would then report the globals of TypeORM as leaks.
@@ -101,6 +101,27 @@ describe('The commands beside a production shop without DATABASE_URL', () => {
       code: 0,
       output: 'shop_order | order: 0 events will be published again.\n',
     });
+  });
+
+  it('end with 130 when they are interrupted while they wait for a lock', async () => {
+    const client = new pg.Client(new URL('shop_order', serverUrl).href);
+    await client.connect();
+    try {
+      await client.query('begin; lock table eventing.replays');
+      const started = startProgram(mainOf('cli'), { ...settings, PGAPPNAME: 'waiter' }, [
+        'eventing',
+        'replays',
+        '--service',
+        'order',
+      ]);
+      const waiting = `select from pg_stat_activity where wait_event_type = 'Lock' and application_name = 'waiter'`;
+      const observer = new pg.Pool({ connectionString: serverUrl });
+      await until(async () => (await observer.query(waiting)).rowCount !== 0).finally(() => observer.end());
+      started.child.kill('SIGINT');
+      expect(await started.exited, started.stderr()).to.equal(130);
+    } finally {
+      await client.end();
+    }
   });
 
   it('name DATABASE_LAYOUT if it says that the databases are shared', async () => {

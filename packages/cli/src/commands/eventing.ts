@@ -1,10 +1,7 @@
 // The library's command line works on one database, but a shop can have a database for each service.
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { createInterface } from 'node:readline';
-import { fileURLToPath } from 'node:url';
-import { parseArgs, types } from 'node:util';
+import { types } from 'node:util';
 import { CommandFailure, type ConnectionOptions, type Terminal } from '@ordermill/console/cli';
+import type { ParsedCommand } from '@ordermill/eventing/internal';
 import type { Command } from 'commander';
 import type * as ShopDatabases from '../shop-databases.js';
 import type { ShopDatabase } from '../shop-databases.js';
@@ -20,10 +17,11 @@ export const addEventingCommands = (program: Command, terminal: Terminal): void 
     .requiredOption('--since <time>', 'time of the first event, such as 2026-11-30T02:00Z')
     .action(({ since }: { readonly since: string }) =>
       withShopDatabases(program, terminal, async ({ findDatabases }) => {
+        const { parseCommand } = await loadLibrary();
         const databases = await findDatabases(terminal.env);
         // All queues come first, because a running service sends its events at once.
-        await runOnEach(databases, ['create-queues'], terminal);
-        await runOnEach(databases, ['republish', `--since=${since}`], terminal);
+        await runOnEach(databases, parseCommand(['create-queues']), terminal);
+        await runOnEach(databases, parseCommand(['republish', `--since=${since}`]), terminal);
       }),
     );
 
@@ -35,14 +33,17 @@ export const addEventingCommands = (program: Command, terminal: Terminal): void 
     .allowUnknownOption()
     .action((words: readonly string[], { service }: { readonly service?: string }) =>
       withShopDatabases(program, terminal, async ({ checkReplayTypes, findDatabases }) => {
-        if (words[0] === 'sql') {
-          if (!(await runLibrary(words, terminal))) throw new CommandFailure('The command sql failed.');
+        const { parseCommand } = await loadLibrary();
+        const command = parseCommand(service === undefined ? words : [...words, `--service=${service}`]);
+        const [name] = command.positionals;
+        if (name === 'sql') {
+          if (!(await runOn(undefined, command, terminal))) throw new CommandFailure('The command sql failed.');
           return;
         }
-        const databases = await findDatabases(terminal.env, service ?? inferService(words));
-        const replay = parseReplay(words);
-        if (replay) await checkReplayTypes(terminal.env, replay.to, replay.types);
-        await runOnEach(databases, service === undefined ? words : [...words, `--service=${service}`], terminal);
+        const databases = await findDatabases(terminal.env, service ?? inferService(command.positionals));
+        const { to, type = [] } = command.values;
+        if (name === 'republish' && to !== undefined) await checkReplayTypes(terminal.env, to, type);
+        await runOnEach(databases, command, terminal);
       }),
     );
 };
@@ -73,25 +74,17 @@ const inferService = (words: readonly string[]): string | undefined => {
   return undefined;
 };
 
-/** The target of `republish --to`, or undefined for another command. The library reports options that are malformed. */
-const parseReplay = (words: readonly string[]): { readonly to: string; readonly types: readonly string[] } | undefined => {
-  const options = { to: { type: 'string' }, type: { type: 'string', multiple: true } } as const;
-  const { to, type = [] } = parseArgs({ args: [...words], options, strict: false }).values;
-  if (words[0] !== 'republish' || typeof to !== 'string') return undefined;
-  return { to, types: type.filter((each) => typeof each === 'string') };
-};
-
 /** Continues after a failure, because each service may have a role that can open only its own database. */
-const runOnEach = async (databases: readonly ShopDatabase[], words: readonly string[], terminal: Terminal): Promise<void> => {
-  const [command] = words;
-  if (command === 'create-queues') await checkBroker(terminal);
-  const isAboutSchema = command === 'migrate' || command === 'status';
+const runOnEach = async (databases: readonly ShopDatabase[], command: ParsedCommand, terminal: Terminal): Promise<void> => {
+  const [name] = command.positionals;
+  if (name === 'create-queues') await checkBroker(terminal);
+  const isAboutSchema = name === 'migrate' || name === 'status';
   const failed: string[] = [];
   for (const database of databases) {
     if (database.service === 'gateway' && !isAboutSchema) continue; // it has no events
-    if (!(await runLibrary(words, terminal, database))) failed.push(database.name);
+    if (!(await runOn(database, command, terminal))) failed.push(database.name);
   }
-  if (failed.length > 0) throw new CommandFailure(`The command ${command} failed for ${failed.join(', ')}.`);
+  if (failed.length > 0) throw new CommandFailure(`The command ${name} failed for ${failed.join(', ')}.`);
 };
 
 /** Refuses the virtual host of another shop, and marks an empty one, or the services would take its new queues for another shop's. */
@@ -104,16 +97,21 @@ const checkBroker = async ({ env, interrupted }: Terminal): Promise<void> => {
 };
 
 /** Resolves with true if the command succeeded. Each line of its output begins with the name of the database. */
-const runLibrary = async (words: readonly string[], terminal: Terminal, database?: ShopDatabase): Promise<boolean> => {
-  const file = fileURLToPath(new URL('cli.js', import.meta.resolve('@ordermill/eventing')));
+const runOn = async (database: ShopDatabase | undefined, command: ParsedCommand, terminal: Terminal): Promise<boolean> => {
+  const { runCommand, setAdvisedProgram } = await loadLibrary();
+  setAdvisedProgram('ordermill eventing');
+  const withName = (text: string): string => (database ? text.replaceAll(/^/gm, `${database.name} | `) : text);
+  const print = (text: string): void => void terminal.stdout.write(`${withName(text)}\n`);
+  const warn = (text: string): void => void terminal.stderr.write(`${withName(text)}\n`);
   const env = { ...terminal.env, DATABASE_URL: database?.url };
-  const child = spawn(process.execPath, [file, ...words], { env, signal: terminal.interrupted });
-  for (const stream of ['stdout', 'stderr'] as const) {
-    createInterface({ input: child[stream] }).on('line', (line) => {
-      const text = line.replaceAll('npx @ordermill/eventing', 'ordermill eventing');
-      terminal[stream].write(database ? `${database.name} | ${text}\n` : `${text}\n`);
-    });
+  try {
+    return (await runCommand(command, { env, print, warn, signal: terminal.interrupted })) === 0;
+  } catch (error) {
+    terminal.interrupted.throwIfAborted();
+    warn(types.isNativeError(error) ? error.message : String(error));
+    return false;
   }
-  await once(child, 'close');
-  return child.exitCode === 0;
 };
+
+/** Loaded late, so that other commands start fast. */
+const loadLibrary = () => import('@ordermill/eventing/internal');
