@@ -7,19 +7,11 @@ const args = process.argv.slice(2);
 
 /** Serves the API and the pages. They are loaded late, so that the commands start fast. */
 const serve = async (): Promise<never> => {
-  const { ExplainedError, runProcess } = await import('@ordermill/http-kit');
+  const flags = cli.readConsoleFlags(name, args, describeCommands);
+  const { runProcess } = await import('@ordermill/http-kit');
   const { OperationsConsole } = await import('./operations-console.js');
-  const { openConsole, readFlags, usageOf } = await import('./run.js');
-  const usage = usageOf(name);
-  return runProcess(async (stopping) => {
-    const flags = readFlags(args, usage);
-    if (flags.help) {
-      process.stdout.write(`${usage}\n\n${describeCommands()}\n`);
-      return;
-    }
-    if (flags.database.length === 0) throw new ExplainedError(`--database: name at least one service.\n\n${usage}`);
-    return openConsole(flags, (options) => new OperationsConsole(options), stopping);
-  });
+  const { openConsole } = await import('./run.js');
+  return runProcess((stopping) => openConsole(flags, (options) => new OperationsConsole(options), stopping));
 };
 
 const describeCommands = (): string => {
@@ -52,10 +44,7 @@ const createProgram = (terminal: cli.Terminal): Command => {
 };
 
 // This program either opens a console or sends a command to one. No command has these flags, so they show which of the two is meant.
-const hasFlagOfServer = args.some((arg) =>
-  /^--(?:database|broker|port|read-only)(?:=|$)/.test(cli.code(arg).replace(/^-+/, '--')),
-);
-
+const hasFlagOfServer = args.some((arg) => /^--(?:database|broker|port|read-only)(?:=|$)/.test(arg));
 const wantsUsage = ['', '--help', '-h'].includes(args.join(' '));
 
 if (hasFlagOfServer || wantsUsage) {

@@ -1,45 +1,11 @@
 import { userInfo } from 'node:os';
-import { parseArgs } from 'node:util';
 import { parseBrokerUrls, normalizeDatabaseUrl } from '@ordermill/eventing/internal';
 import { type AppMiddleware, createApp, createLogger, ExplainedError, HttpProblem, isLoopback, serve } from '@ordermill/http-kit';
 import { isError } from '@ordermill/kernel';
+import type { ConsoleFlags } from './cli/console-flags.js';
+import { code } from './cli/input.js';
 import { type ConsoleOptions, defaultNamespace, type OperationsConsole } from './operations-console.js';
 import { RabbitMqBroker } from './rabbitmq/broker.js';
-
-export const usageOf = (command: string): string => `Opens the operations console for services that use @ordermill/eventing.
-
-Usage: ${command} --database NAME=URL [--database NAME=URL ...] --broker URL [options]
-
-  --database NAME=URL  the PostgreSQL database of the service NAME (repeat it for each service)
-  --broker URL         RabbitMQ, for example amqp://localhost; commas separate the nodes of a cluster;
-                       amqps:// takes the parameters cacertfile, certfile and keyfile;
-                       postgres or none for services that run without RabbitMQ
-  --namespace NAME     the namespace of the services (default ordermill)
-  --port N             the port on this machine (default 8080)
-  --read-only          reject all changes
-  -h, --help           show this
-
-The console listens on this machine only and needs no sign-in: all users of this machine can use it.`;
-
-/** Throws an ExplainedError with `usage` for an unknown flag. */
-export const readFlags = (args: readonly string[], usage: string) => {
-  try {
-    return parseArgs({
-      // Word processors turn two hyphens into a dash.
-      args: args.map((arg) => arg.replace(/^[\u2010-\u2015\u2212]+-?(?=[a-z]{2})/, '--')),
-      options: {
-        namespace: { type: 'string', default: defaultNamespace },
-        database: { type: 'string', multiple: true, default: [] },
-        broker: { type: 'string' },
-        port: { type: 'string', default: '8080' },
-        'read-only': { type: 'boolean', default: false },
-        help: { type: 'boolean', short: 'h', default: false },
-      },
-    }).values;
-  } catch (error) {
-    throw new ExplainedError(`${isError(error) ? error.message : String(error)}\n\n${usage}`);
-  }
-};
 
 const parseBrokers = (option: string | undefined): readonly string[] => {
   const expected = '--broker: must be the URL of a RabbitMQ server, such as amqp://localhost, or postgres or none.';
@@ -51,15 +17,13 @@ const parseBrokers = (option: string | undefined): readonly string[] => {
   }
 };
 
-/** Names that were copied from a document often have spaces around them, or dashes for hyphens. */
-const cleanName = (name: string): string => name.trim().replaceAll(/[\p{Pd}\u2212]/gu, '-');
-
-export const namespaceOf = (option: string): string => {
-  if (/^[a-z\d][\w.-]*$/i.test(cleanName(option))) return cleanName(option);
-  throw new ExplainedError(`--namespace: must be the namespace that the services pass to createEventing, not "${option}"`);
+const checkNamespace = (name: string): string => {
+  if (/^[a-z\d][\w.-]*$/i.test(name)) return name;
+  throw new ExplainedError(`--namespace: must be the namespace that the services pass to createEventing, not "${name}"`);
 };
 
 const parseDatabases = (options: readonly string[]): Readonly<Record<string, string>> => {
+  if (options.length === 0) throw new ExplainedError('--database: name at least one service. See --help.');
   const entries = options.map(parseDatabase);
   const twice = entries.find(([name, url]) => entries.some((other) => other[0] === name && other[1] !== url));
   if (twice) throw new ExplainedError(`--database: ${twice[0]} has two URLs`);
@@ -67,7 +31,7 @@ const parseDatabases = (options: readonly string[]): Readonly<Record<string, str
 };
 
 const parseDatabase = (option: string): readonly [name: string, url: string] => {
-  const withCleanName = option.trim().replace(/^[^=]*/, cleanName);
+  const withCleanName = option.trim().replace(/^[^=]*/, code);
   const [, name, given = ''] = /^([a-z\d][\w-]{0,62})=\s*(postgres(?:ql)?:\/\/.+)$/i.exec(withCleanName) ?? [];
   const url = normalizeDatabaseUrl(given);
   if (name && URL.canParse(url)) return [name, url];
@@ -81,14 +45,14 @@ const parsePort = (value: string): number => {
 
 /** Serves the console that `create` returns on this machine, until the process is asked to stop. */
 export const openConsole = async (
-  flags: ReturnType<typeof readFlags>,
+  flags: ConsoleFlags,
   create: (options: ConsoleOptions) => OperationsConsole,
   stopping: AbortSignal,
 ): Promise<void> => {
+  const databases = parseDatabases(flags.database ?? []);
   const urls = /^\s*(?:none|postgres)\s*$/i.test(flags.broker ?? '') ? undefined : parseBrokers(flags.broker);
-  const namespace = namespaceOf(flags.namespace);
-  const databases = parseDatabases(flags.database);
-  const port = parsePort(flags.port.trim());
+  const namespace = checkNamespace(flags.namespace ?? defaultNamespace);
+  const port = parsePort(flags.port);
   const log = createLogger('warn', { service: 'operations' });
   const userId = userInfo().username;
   const operations = create({
@@ -97,7 +61,7 @@ export const openConsole = async (
     namespace,
     authenticate: () => ({ userId, roles: ['admin'] }),
     log,
-    readOnly: flags['read-only'],
+    readOnly: flags.readOnly === true,
     pages: true,
   });
   const middleware = [onlyThisMachine, operations.middleware, toPages];

@@ -8,6 +8,6 @@ export {
   RabbitMqBroker,
 } from '@ordermill/console';
 export { applyTopology, planTopology, type TopologyItem } from '@ordermill/console/internal';
-export { runConsole } from './shop/program.js';
+export { openShopConsole, runConsole } from './shop/program.js';
 export { checkVirtualHost, databasesOn, operationsOptions, shopTopology } from './shop/service.js';
 export { Operations, type OperationsOptions } from './shop/shop-console.js';

@@ -67,7 +67,7 @@ describe('The commands that reach RabbitMQ', () => {
     ])
       expect(plan.output).to.match(line);
 
-    const applied = await ordermill(`topology apply --namespace ${namespace} --yes --watch-seconds 0`);
+    const applied = await ordermill(`topology apply --namespace ${namespace} --yes`);
     expect(applied.code).to.equal(1);
     expect(applied.output)
       .to.include(`${namespace}.order.dlq: created\n`)

@@ -5,7 +5,6 @@ import {
   count,
   follow,
   forceWarning,
-  numberIn,
   numberText,
   printResult,
   type Session,
@@ -73,8 +72,8 @@ export const addEventCommands = (program: Command, connect: () => Session): void
 };
 
 const position = (value: string): number => {
-  if (!Number.isSafeInteger(numberIn(value))) throw new InvalidArgumentError('It must be a position: a whole number, 0 or more.');
-  return numberIn(value);
+  if (!/^\d{1,15}$/.test(value.trim())) throw new InvalidArgumentError('It must be a position: a whole number, 0 or more.');
+  return Number(value);
 };
 
 const append = (value: string, previous: readonly string[] = []): readonly string[] => [...previous, code(value)];

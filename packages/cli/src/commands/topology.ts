@@ -51,7 +51,6 @@ export const addTopologyCommands = (program: Command, terminal: Terminal): void 
     .description('Create what is missing, and set the bindings. For a queue that differs, prints the steps and exits with 1.')
     .option('--yes', 'do not ask for confirmation')
     .option('--claim', 'mark the virtual host for this shop, even if it already has queues')
-    .option('--watch-seconds <n>', 'has no effect')
     .action(async ({ yes, claim }: { readonly yes?: true; readonly claim?: true }) => {
       // Also with --yes, because this fails at once if the broker is down, while the check of the virtual host would wait.
       const plan = await call('planTopology');

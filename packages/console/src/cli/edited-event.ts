@@ -36,49 +36,25 @@ export const editedEvent = async (session: Session, id: string, file: string): P
   throw new CommandFailure(`${cause}. Nothing was sent.`);
 };
 
-/** Reads UTF-8 and UTF-16, with or without a byte-order mark. Other encodings are refused, because they cannot be told apart. */
 const readText = async (file: string): Promise<string> => {
   const bytes = await readFile(file).catch((error: unknown) => {
     throw new CommandFailure(`--edit: ${messageOf(error)}`);
   });
-  const encoding = detectEncoding(bytes);
-  try {
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
-  } catch {
-    const lines = bytes.toString('latin1').split('\n');
-    const line = lines.findIndex((text) => !isUtf8(Buffer.from(text, 'latin1'))) + 1;
-    const cause = encoding === 'utf-8' ? `is not UTF-8: line ${line} seems to be Windows-1252 ("ANSI")` : 'is damaged UTF-16';
-    throw new CommandFailure(`${file} ${cause}. Save it as UTF-8. Nothing was sent.`);
-  }
-};
-
-/** UTF-16 shows in its byte-order mark, or in a zero byte, because JSON begins with an ASCII character. */
-const detectEncoding = (bytes: Buffer): 'utf-8' | 'utf-16le' | 'utf-16be' => {
-  const firstTwo = bytes.toString('hex', 0, 2);
-  if (firstTwo === 'fffe' || bytes[1] === 0) return 'utf-16le';
-  if (firstTwo === 'feff' || bytes[0] === 0) return 'utf-16be';
-  return 'utf-8';
+  // UTF-16 without a byte-order mark can be valid UTF-8, but it has zero bytes, which JSON never has.
+  if (!isUtf8(bytes) || bytes.includes(0)) throw new CommandFailure(`${file} is not UTF-8. Save it as UTF-8. Nothing was sent.`);
+  // TextDecoder drops a byte-order mark.
+  return new TextDecoder().decode(bytes);
 };
 
 const parseEvent = (text: string, file: string): Event => {
   let value: unknown;
   try {
-    value = JSON.parse(text.trim());
+    value = JSON.parse(text);
   } catch (error) {
-    throw new CommandFailure(`${file} is not JSON: ${withLine(messageOf(error), text)}. Nothing was sent.`);
+    throw new CommandFailure(`${file} is not JSON: ${messageOf(error)}. Nothing was sent.`);
   }
   if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value as Event;
   throw new CommandFailure(`${file} is not a JSON object. Nothing was sent.`);
 };
-
-/**
- * Adds the line to an error of `JSON.parse`, such as "… at position 12". Node 20 names no line, and the line of later versions is wrong here,
- * because the text was trimmed before it was parsed.
- */
-const withLine = (message: string, text: string): string =>
-  message.replace(/(?<=position )(\d+)(?: \(line .*\))?$/, (_, position: string) => {
-    const before = text.slice(0, text.search(/\S/) + Number(position));
-    return `${position} (line ${before.split(/\r\n?|\n/).length})`;
-  });
 
 const messageOf = (error: unknown): string => (isError(error) ? error.message : String(error));

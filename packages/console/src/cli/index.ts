@@ -1,4 +1,4 @@
-// For the command `ordermill`, which adds the commands of the shop. A released export stays forever, so add only what that command needs.
+// For the command `ordermill`, which adds the commands of the shop.
 export { ApiFailure, connect, type ConnectionOptions, follow, type Session } from './client.js';
 export { addConsumerCommands } from './commands/consumers.js';
 export { addDeadLetterCommands } from './commands/dead-letters.js';
@@ -10,7 +10,8 @@ export { addSagaCommands } from './commands/sagas.js';
 export { addScheduleCommands } from './commands/schedules.js';
 export { addStatusCommand } from './commands/status.js';
 export { addTimerCommands } from './commands/timers.js';
-export { code, numberIn, time, trimmed } from './input.js';
+export { addConsoleFlags, consoleDescription, type ConsoleFlags, readConsoleFlags } from './console-flags.js';
+export { code, time, trimmed } from './input.js';
 export { configureProgram, processTerminal, runProgram, versionIn } from './program.js';
 export {
   CommandFailure,

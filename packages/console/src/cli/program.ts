@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { isError } from '@ordermill/kernel';
 import { type Command, CommanderError } from 'commander';
 import { z } from 'zod';
-import { cleanArguments, code, relaxChoices } from './input.js';
+import { code } from './input.js';
 import { CommandFailure, type Terminal } from './terminal.js';
 
 const interruptedCode = 130;
@@ -12,8 +12,7 @@ const interruptedCode = 130;
 /** Runs a command and resolves with its exit code: 0, 1 after a failure, 130 after an interrupt. */
 export const runProgram = async (program: Command, args: readonly string[], terminal: Terminal): Promise<number> => {
   try {
-    relaxChoices(program);
-    await program.parseAsync(cleanArguments(program, args), { from: 'user' });
+    await program.parseAsync(args, { from: 'user' });
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode;
     const isInterrupt = terminal.interrupted.aborted && isError(error) && error.name === 'AbortError';

@@ -3,7 +3,6 @@ import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
 import { orderNumberOf } from '@ordermill/contracts/library';
 import { InvalidArgumentError } from 'commander';
-import { numberIn } from './input.js';
 
 type Output = Writable & { readonly isTTY?: boolean };
 
@@ -148,8 +147,6 @@ export const confirm = async ({ stdin, stderr, interrupted }: Terminal, question
 
 /** Parses an option such as `--limit`. */
 export const wholeNumber = (value: string): number => {
-  const number = numberIn(value);
-  if (!Number.isInteger(number) || number < 1 || number >= 1e9)
-    throw new InvalidArgumentError('It must be a whole number, 1 or more.');
-  return number;
+  if (!/^0*[1-9]\d{0,8}$/.test(value.trim())) throw new InvalidArgumentError('It must be a whole number, 1 or more.');
+  return Number(value);
 };

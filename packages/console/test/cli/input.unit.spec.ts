@@ -10,17 +10,14 @@ describe('input as people type and save it', () => {
   const id = 'payment.7d9f2c14-3b6a-4e0f-9a55-1c2d3e4f5a6b';
 
   for (const [typed, query] of [
-    [['–service', ' event‑store '], 'service=event-store'],
-    [['--Reason=Too Large'], 'reason=too_large'],
-    [['--reason', 'UNKNOWN–TYPE'], 'reason=unknown_type'],
-    [['--limit', '2.0'], 'limit=2'],
-    [['—limit', '1\u00a0000'], 'limit=1000'],
+    [['--service', ' event‑store '], 'service=event-store'],
+    [['--limit', '1000'], 'limit=1000'],
     [['--text', '–Limit'], 'text=–Limit'],
     [['--failed-before', ' 2026–01–02 03:04z'], 'failedBefore=2026-01-02T03:04:00.000Z'],
   ] as const)
     it(`reads ${typed.join(' ')}`, async () => {
       api.answerWith([200, { data: [], nextCursor: null }]);
-      expect(await api.ordermill(['Dead–Letters', 'list', ...typed])).to.include({ code: 0 });
+      expect(await api.ordermill(['dead-letters', 'list', ...typed])).to.include({ code: 0 });
       expect(decodeURIComponent(api.lines[0] ?? '').split(/[?&]/)).to.include(query);
     });
 
@@ -29,7 +26,8 @@ describe('input as people type and save it', () => {
   });
 
   for (const [option, value, cause] of [
-    ['--limit', '1,000', 'It can mean 1 or 1000'],
+    ['--limit', '1,000', 'whole number'],
+    ['--limit', '1.000', 'whole number'],
     ['--limit', '1,5', 'whole number'],
     ['--failed-before', '2026-02-30', 'There is no day 2026-02-30'],
     ['--failed-before', '3M', 'minutes or months'],
@@ -49,18 +47,17 @@ describe('input as people type and save it', () => {
     return stderr;
   };
 
-  it('reads UTF-8 and UTF-16, with and without a byte-order mark', async () => {
-    for (const saved of [text, `\uFEFF${text}`])
-      for (const bytes of [Buffer.from(saved), Buffer.from(saved, 'utf16le'), Buffer.from(saved, 'utf16le').swap16()]) {
-        expect(await redrive(bytes)).to.equal('');
-        expect(api.requests.pop()?.body).to.deep.equal({ body: { name: 'Müller' } });
-      }
+  it('reads UTF-8, with and without a byte-order mark', async () => {
+    for (const saved of [text, `\uFEFF${text}`]) {
+      expect(await redrive(Buffer.from(saved))).to.equal('');
+      expect(api.requests.pop()?.body).to.deep.equal({ body: { name: 'Müller' } });
+    }
   });
 
-  it('names the encoding of a file in Windows-1252, and the place of a trailing comma', async () => {
-    expect(await redrive(Buffer.from(text, 'latin1'))).to.include('line 2 seems to be Windows-1252');
+  it('refuses a file in any other encoding, and names the place of a trailing comma', async () => {
+    const others = [Buffer.from(text, 'latin1'), Buffer.from(`\uFEFF${text}`, 'utf16le'), Buffer.from('{}', 'utf16le')];
+    for (const bytes of others) expect(await redrive(bytes)).to.include('event.json is not UTF-8. Save it as UTF-8.');
     expect(await redrive(Buffer.from('{"a":1,}'))).to.match(/event\.json is not JSON: .*position 7/);
-    expect(await redrive(Buffer.from('\r\n{\r\n"a":1,\r\n}'))).to.include('(line 4)');
     expect(api.requests).to.deep.equal([]);
   });
 });

@@ -23,7 +23,7 @@ import { z } from 'zod';
 import { toErrorLine } from '../../error-line.js';
 import { follow, type Session } from '../client.js';
 import { editedEvent, messageText } from '../edited-event.js';
-import { code, numberIn, type ServiceListOptions, time, trimmed } from '../input.js';
+import { code, type ServiceListOptions, time, trimmed } from '../input.js';
 import {
   CommandFailure,
   confirm,
@@ -123,8 +123,7 @@ const parseLimit = (value: string): number => {
 };
 
 const parseRate = (value: string): number => {
-  // `numberIn` refuses `1.500` as ambiguous, but in a rate the point is always the decimal point.
-  const number = /^\d{1,5}\.\d{3}$/.test(value) ? Number(value) : numberIn(value);
+  const number = Number(value);
   if (!(number >= 0.1 && number <= 10_000)) throw new InvalidArgumentError('It must be a number from 0.1 to 10000.');
   return number;
 };
