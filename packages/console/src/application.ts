@@ -65,7 +65,7 @@ export type Extend = (host: { readonly sources: Sources; readonly namespace: str
   readonly application: Application;
   readonly routes: readonly AppMiddleware[];
   /** Called with the checker for lost events, which needs `application` first. */
-  readonly onAccounts?: (checker: LossChecker) => void;
+  readonly onLossChecker?: (checker: LossChecker) => void;
   readonly close: () => void;
 };
 

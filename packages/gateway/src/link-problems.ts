@@ -1,9 +1,12 @@
 import {
+  judgeStatus,
   type LinksResponse,
   linksResponse,
   readyResponse,
   serviceNames,
   servicePaths,
+  type StatusProblem,
+  statusResponse,
   type SystemProblem,
   systemProblemList,
 } from '@ordermill/contracts';
@@ -19,13 +22,14 @@ import type { Upstream } from './upstream.js';
 const timeoutsMs = { operations: 60_000, service: 15_000, database: 10_000 };
 
 /**
- * Adds to the operators' list of problems what the console cannot see: whether the gateway reaches each service, and whether each replica can
+ * Adds to the operators' list of problems and to the status what the console cannot see: whether the gateway reaches each service, and whether each replica can
  * use its database and its broker right now. Nothing is checked or revealed until the operations API has accepted the caller as an admin.
  */
 export const linkProblems =
   (operations: Upstream, services: Readonly<Record<string, Upstream>>, accessControl: AccessControl): AppMiddleware =>
   async (ctx, next) => {
-    if (ctx.method !== 'GET' || !/^\/api\/ops\/problems\/?$/.test(ctx.path)) {
+    const [, route] = /^\/api\/ops\/(problems|status)\/?$/.exec(ctx.path) ?? [];
+    if (ctx.method !== 'GET' || route === undefined) {
       await next();
       return;
     }
@@ -34,30 +38,37 @@ export const linkProblems =
     sendAnswer(ctx, answer);
     if (answer.status !== 200) return;
 
-    const list = systemProblemList.parse(JSON.parse(answer.body));
     const wanted = String(ctx.query['service'] ?? '').toLowerCase();
     const chosen = Object.entries(services).filter(([service]) => wanted === '' || wanted === service);
     const checks = chosen.map(([service, upstream]) => checkService(service, upstream, ctx.get('Authorization')));
     if (wanted === '') checks.push(checkOwnDatabase(accessControl));
     const found = (await Promise.all(checks)).flat();
-    const added: SystemProblem[] = [];
-    for (const problem of found) {
-      const isListed = [...list.data, ...added].some((listed) => isSameProblem(listed, problem));
-      if (!isListed) added.push(problem);
+    if (route === 'status') {
+      const status = statusResponse.parse(JSON.parse(answer.body));
+      ctx.body = judgeStatus(status.services, addUnlisted(found, status.problems));
+    } else {
+      const list = systemProblemList.parse(JSON.parse(answer.body));
+      ctx.body = { ...list, data: addUnlisted(found, list.data) };
     }
-    ctx.body = { ...list, data: [...added, ...list.data] };
   };
 
-const isSameProblem = (a: SystemProblem, b: SystemProblem): boolean => a.service === b.service && a.code === b.code;
+const addUnlisted = (found: readonly SystemProblem[], listed: readonly StatusProblem[]): readonly StatusProblem[] => {
+  const added: SystemProblem[] = [];
+  for (const problem of found) {
+    const isListed = [...listed, ...added].some(({ service, code }) => service === problem.service && code === problem.code);
+    if (!isListed) added.push(problem);
+  }
+  return [...added, ...listed];
+};
 
 const checkOwnDatabase = async ({ checkDatabase }: AccessControl): Promise<readonly SystemProblem[]> => {
   if (!checkDatabase) return [];
   const database = (): Promise<string> => checkDatabase().then(() => 'ok', explainFailure);
   const { ok, checks } = await runChecks({ database }, { timeoutMs: timeoutsMs.database });
   if (ok) return [];
-  const reason = String(checks['database']);
-  const message = `It cannot write to its database, so users cannot sign in: ${reason.replace(/\.$/, '')}. Check PostgreSQL and DATABASE_URL.`;
-  return [{ service: 'gateway', code: 'database_unavailable', severity: 'error', message }];
+  const reason = String(checks['database']).replace(/\.$/, '');
+  const message = `It cannot write to its database, so users cannot sign in: ${reason}. Check PostgreSQL and DATABASE_URL.`;
+  return [{ service: 'gateway', code: 'database_unavailable', severity: 'error', message, reason }];
 };
 
 /** `absent`: the replica is down, starting or stopping, so the others take its work. */

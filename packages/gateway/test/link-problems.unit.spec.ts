@@ -1,4 +1,4 @@
-import type { SystemProblem } from '@ordermill/contracts';
+import { judgeStatus, type StatusResponse, type SystemProblem } from '@ordermill/contracts';
 import { createLogger } from '@ordermill/service-kit';
 import { expect } from 'chai';
 import sinon from 'sinon';
@@ -71,6 +71,28 @@ describe('The problems that the gateway adds', () => {
     sinon.stub(AbortSignal, 'timeout').callThrough().onFirstCall().returns(timeout.signal);
     const { data } = (await (await fetch(`${url}/api/ops/problems?service=payment`)).json()) as { data: SystemProblem[] };
     expect(data.map(({ severity, code }) => `${severity} ${code}`)).to.deep.equal(['error service_unready']);
+  });
+
+  it('are judged together with the status, so that a service without its database is not called stopped', async () => {
+    const numbers = {
+      unpublished: 0,
+      lagSeconds: 0,
+      queued: 0,
+      consumers: null,
+      retrying: 0,
+      deadLetters: 0,
+      timers: 0,
+      failingTimers: 0,
+    };
+    const stopped = { service: 'payment', code: 'no_relay', severity: 'error', message: 'Start it.', stopped: true } as const;
+    const others = await upstreamOf({
+      ...ready,
+      '/api/ops/status': [200, judgeStatus([{ service: 'payment', ...numbers }], [stopped])],
+    });
+    const { url } = await gatewayOf(others, await upstreamOf(broken), others, others);
+    const { services, problems, outages } = (await (await fetch(`${url}/api/ops/status`)).json()) as StatusResponse;
+    expect(problems.map(({ code }) => code)).to.deep.equal(['database_unavailable']);
+    expect([services[0]?.state, outages[0]?.server]).to.deep.equal(['no database', 'PostgreSQL']);
   });
 
   it('are neither checked nor shown for a caller who is no admin', async () => {

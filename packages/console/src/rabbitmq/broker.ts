@@ -1,7 +1,6 @@
-import type { Problem } from '@ordermill/eventing';
 import { defaultRetryPolicy, hasReplyCode, queuesOf } from '@ordermill/eventing/internal';
 import type { Broker, QueueStatus } from '../queues/broker.js';
-import { replyCodes, withConnection } from './connection.js';
+import { type BrokerProblem, replyCodes, withConnection } from './connection.js';
 import { RabbitMqDeadLetters } from './dead-letters.js';
 import { PublishProbe } from './publish-probe.js';
 import { countsOf, hiddenCounts, recount } from './queue-reader.js';
@@ -23,7 +22,7 @@ export class RabbitMqBroker implements Broker {
   }
 
   /** Resolves with the reason if RabbitMQ does not accept messages now. Abort `closing` at the end, because a connection may stay open. */
-  checkPublishing(closing: AbortSignal): Promise<Problem | undefined> {
+  checkPublishing(closing: AbortSignal): Promise<BrokerProblem | undefined> {
     return this.probe.check(closing);
   }
 

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { SystemProblem } from '@ordermill/contracts/library';
 import { connectToBroker, hasReplyCode } from '@ordermill/eventing/internal';
 import { DomainError, isError } from '@ordermill/kernel';
 import type { ChannelModel } from 'amqplib';
@@ -19,13 +20,13 @@ export const withConnection = async <Result>(
     cause = error;
   });
   const lost = new Promise<never>((_resolve, reject) =>
-    model.on('close', () => reject(unavailable(new Error('the connection was lost', { cause })))),
+    model.on('close', () => reject(new BrokerUnavailable(new Error('the connection was lost', { cause })))),
   );
   lost.catch(() => undefined); // it also rejects after an ordinary close
   try {
     return await Promise.race([work(model), lost]);
   } catch (error) {
-    throw hasReplyCode(error, replyCodes.accessRefused) ? unavailable(error) : error;
+    throw hasReplyCode(error, replyCodes.accessRefused) ? new BrokerUnavailable(error) : error;
   } finally {
     await Promise.race([model.close(), lost, sleep(milliseconds.close, undefined, { ref: false })]).catch(() => undefined);
   }
@@ -40,7 +41,7 @@ const open = async (urls: readonly string[]): Promise<ChannelModel> => {
       failures.push(describe(error));
     }
   }
-  throw unavailable(new Error(failures.join('; ')));
+  throw new BrokerUnavailable(new Error(failures.join('; ')));
 };
 
 const describe = (error: unknown): string => (isError(error) ? error.message : String(error));
@@ -75,13 +76,25 @@ export const lock = async (model: ChannelModel, name: string): Promise<boolean> 
   }
 };
 
-export const unavailable = (cause: unknown): DomainError =>
-  new DomainError(
-    'unavailable',
-    'broker_unavailable',
-    `RabbitMQ ${hasReplyCode(cause, replyCodes.accessRefused) ? 'denied access' : 'cannot be reached'}: ${describe(cause)}`,
-    { cause },
-  );
+export class BrokerUnavailable extends DomainError {
+  /** False if RabbitMQ answers, but denies access. */
+  readonly isUnreachable: boolean;
+
+  constructor(cause: unknown) {
+    const isUnreachable = !hasReplyCode(cause, replyCodes.accessRefused);
+    const message = `RabbitMQ ${isUnreachable ? 'cannot be reached' : 'denied access'}: ${describe(cause)}`;
+    super('unavailable', 'broker_unavailable', message, { cause });
+    this.isUnreachable = isUnreachable;
+  }
+}
+
+export type BrokerProblem = Pick<SystemProblem, 'code' | 'message' | 'unreachable'>;
+
+export const toBrokerProblem = (error: unknown): BrokerProblem => ({
+  code: 'broker_unavailable',
+  message: describe(error),
+  unreachable: error instanceof BrokerUnavailable && error.isUnreachable,
+});
 
 export const busy = (
   message = 'Another operator is reading these dead letters. Try again in a moment.',

@@ -10,7 +10,7 @@ import {
   type LetterSelection,
   serviceOf,
 } from '../dead-letters/dead-letters.js';
-import { describeMissing, replyCodes, unavailable } from './connection.js';
+import { BrokerUnavailable, describeMissing, replyCodes } from './connection.js';
 import { sendCopies } from './copies.js';
 import { DeliveryLimit } from './delivery-limit.js';
 import { letterOf, redriveCopy } from './letter.js';
@@ -113,7 +113,7 @@ export class RabbitMqDeadLetters extends DeadLetters {
       await selection.beforehand(items.map(({ letter }) => letter));
       const settled = new Set<Chosen>();
       await settle(items, (one) => void settled.add(one)).catch((error: unknown) => {
-        if (settled.size === 0) throw error instanceof DomainError ? error : unavailable(error);
+        if (settled.size === 0) throw error instanceof DomainError ? error : new BrokerUnavailable(error);
       });
       for (const one of items) if (settled.has(one)) reader.remove(one.message);
       return { matched, done: settled.size };

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { uuidRegex } from '@ordermill/contracts/library';
 import type { CloudEvent } from '@ordermill/eventing/event-sourcing';
 import { identityOf, propertiesOf, propertiesOfCopy, redriveHeaders, senderHeaders } from '@ordermill/eventing/internal';
 import type { ConsumeMessage, Message } from 'amqplib';
@@ -7,7 +8,6 @@ import type { Copy } from './copies.js';
 
 type Headers = Readonly<Record<string, unknown>>;
 
-const uuid = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/;
 const unknownTime = new Date(0);
 
 /** Reads any message of a dead-letter queue, also one that another program put there. */
@@ -27,7 +27,7 @@ export const letterOf = (service: string, { content, properties }: Message): Dea
     ? undefined
     : { id: textOf(properties.messageId), type: textOf(properties.type) ?? typeFromRoute };
   return {
-    id: `${service}.${id && uuid.test(id) ? id : derivedId(content, properties.messageId, failedAt)}`,
+    id: `${service}.${id && uuidRegex.test(id) ? id : derivedId(content, properties.messageId, failedAt)}`,
     service,
     body: content,
     type: textOf(ownHeader('event-type')) ?? sent?.type ?? identity.type,

@@ -1,10 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import type { Problem } from '@ordermill/eventing';
 import { withDeadline } from '@ordermill/eventing/internal';
-import { isError } from '@ordermill/kernel';
 import type { ChannelModel } from 'amqplib';
-import { withConnection } from './connection.js';
+import { type BrokerProblem, toBrokerProblem, withConnection } from './connection.js';
 
 const timeoutMs = 15_000;
 
@@ -13,7 +11,7 @@ const timeoutMs = 15_000;
  * services do not know. The probe therefore sends one byte to a temporary queue of its own, which no service sees.
  */
 export class PublishProbe {
-  private running: Promise<Problem | undefined> | undefined;
+  private running: Promise<BrokerProblem | undefined> | undefined;
 
   constructor(
     private readonly urls: readonly string[],
@@ -24,21 +22,21 @@ export class PublishProbe {
    * RabbitMQ does not notice when a blocked connection closes, so new ones would pile up. A blocked probe therefore stays open, and answers
    * all checks until RabbitMQ recovers or `closing` is aborted.
    */
-  check(closing: AbortSignal): Promise<Problem | undefined> {
+  check(closing: AbortSignal): Promise<BrokerProblem | undefined> {
     this.running ??= new Promise((resolve) => {
       void withConnection(this.urls, (model) => {
         // This answers the checks, while the connection keeps waiting for its confirm.
         model.on('blocked', (reason: string) => resolve(blocked(reason)));
         return this.publish(model, closing);
       })
-        .then(() => undefined, failed)
+        .then(() => undefined, toBrokerProblem)
         .then((problem) => {
           this.running = undefined;
           resolve(problem);
         });
     });
     return withDeadline(this.running, timeoutMs, () =>
-      failed(`RabbitMQ confirmed no message within ${timeoutMs / 1_000} seconds.`),
+      toBrokerProblem(`RabbitMQ confirmed no message within ${timeoutMs / 1_000} seconds.`),
     );
   }
 
@@ -56,12 +54,7 @@ export class PublishProbe {
   }
 }
 
-const blocked = (reason: string): Problem => ({
+const blocked = (reason: string): BrokerProblem => ({
   code: 'broker_blocked',
   message: `RabbitMQ accepts no events: ${reason}. They wait in PostgreSQL until you give it more memory or disk space.`,
-});
-
-const failed = (error: unknown): Problem => ({
-  code: 'broker_unavailable',
-  message: isError(error) ? error.message : String(error),
 });

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { closeChannel, RenewableChannel, withDeadline } from '@ordermill/eventing/internal';
 import type { Channel, ChannelModel, ConsumeMessage, Replies } from 'amqplib';
 import type { QueueStatus } from '../queues/broker.js';
-import { busy, lock, replyCodes, unavailable, unlessReply, withConnection } from './connection.js';
+import { BrokerUnavailable, busy, lock, replyCodes, unlessReply, withConnection } from './connection.js';
 import type { DeliveryLimit, Purpose } from './delivery-limit.js';
 
 export interface QueueReader {
@@ -62,7 +62,7 @@ export const readQueue = <Result>(
         if (removed.size + renewed.length === 0) return;
         // Acknowledgements get no reply, so this sends a request that does. RabbitMQ answers it after it has handled them.
         await (counted === undefined ? channel.get(queue) : channel.checkQueue(queue)).catch((error: unknown) => {
-          throw unavailable(error);
+          throw new BrokerUnavailable(error);
         });
       };
       try {

@@ -1,7 +1,7 @@
 import type { ActivityBucketResponse } from '@ordermill/contracts/library';
 import { groupBy, timerSource } from '@ordermill/eventing/internal';
 import type { ServiceDatabase } from '../database/service-database.js';
-import { isOfService, isOwner, wasHandled } from '../database/tables.js';
+import { isOfService, wasHandled } from '../database/tables.js';
 
 type Bucket = Omit<ActivityBucketResponse, 'at'> & { readonly at: Date };
 
@@ -72,23 +72,13 @@ export class Activity {
   }
 
   /** Samples that the service has stored: the largest backlog and the number of failures. */
-  private async samples(first: number, step: number): Promise<readonly { readonly at: number }[]> {
-    const selects: string[] = [];
-    if ((await this.database.columnsOf('eventing.samples')).length > 0)
-      selects.push(`select consumer, at, pending, lag_seconds, waiting, failed, dead_letters, unrouted
-                    from eventing.samples where service = $3`);
-    // Services before version 3 of the schema write here.
-    if ((await this.database.columnsOf('eventing.lag_samples')).length > 0)
-      selects.push(`select $3::text as consumer, at, pending, lag_seconds, waiting, failed, dead_letters, 0 as unrouted
-                    from eventing.lag_samples where ${isOwner('$3')}`);
-    if (selects.length === 0) return [];
+  private samples(first: number, step: number): Promise<readonly { readonly at: number }[]> {
     return this.database.query({
       text: `select at, max(pending) as pending, max(lag) as "lagSeconds", sum(waiting)::int as waiting,
                sum(failed)::int as failed, sum(letters)::int as "deadLetters", sum(unrouted)::int as unrouted
              from (select ${bucketOf('at')} as at, max(pending) as pending, max(lag_seconds) as lag, max(waiting) as waiting,
                      sum(failed) as failed, sum(dead_letters) as letters, sum(unrouted) as unrouted
-                   from (${selects.join(' union all ')}) as sample
-                   where at >= to_timestamp($1) group by 1, consumer) as of_consumer
+                   from eventing.samples where service = $3 and at >= to_timestamp($1) group by 1, consumer) as of_consumer
              group by at`,
       values: [first, step, this.database.service],
     });

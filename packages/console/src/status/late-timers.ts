@@ -17,7 +17,7 @@ interface OverdueTimer {
 export const lateTimers = async (database: ServiceDatabase): Promise<readonly SystemProblem[]> => {
   const { service } = database;
   const isRunning = (await database.instances()).length > 0;
-  const [oldest] = await database.queryOptional<OverdueTimer>({
+  const [oldest] = await database.query<OverdueTimer>({
     text: `select type, extract(epoch from now() - due)::int as seconds, coalesce(claimed_until > now(), false) as "isClaimed"
            from eventing.timers where service = $1 and due < now() - interval '1 minute' and not ($2 and ${isJustSet})
            order by due limit 1`,
@@ -35,7 +35,7 @@ export const lateTimers = async (database: ServiceDatabase): Promise<readonly Sy
  * The search goes back two minutes, because `fired_at` is the start of the handler's transaction, and a slow handler can take a minute.
  */
 const isBacklogMoving = async (database: ServiceDatabase, { type, isClaimed }: OverdueTimer): Promise<boolean> => {
-  const rows = await database.queryOptional({
+  const rows = await database.query({
     text: `select 1 as found from eventing.fired_timers
            where consumer = $1 and fired_at > now() - interval '2 minutes' and (type = $2 or $3) limit 1`,
     values: [database.service, type, isClaimed],

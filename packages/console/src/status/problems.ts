@@ -11,7 +11,7 @@ import {
   withDeadline,
 } from '@ordermill/eventing/internal';
 import type { Application, Sources } from '../application.js';
-import { withoutTable } from '../database/errors.js';
+import { OutdatedSchema } from '../database/errors.js';
 import type { ServiceDatabase } from '../database/service-database.js';
 import { readInTime } from '../database/services.js';
 import { counted, readLossProblems } from '../lost-events/findings.js';
@@ -20,7 +20,6 @@ import { RabbitMqBroker } from '../rabbitmq/broker.js';
 import { describeMissing } from '../rabbitmq/connection.js';
 import { failingHandlers } from '../retries/failing-handlers.js';
 import { lateTimers } from './late-timers.js';
-import { isSlowHandlerOf, parseHandlerTimeout, withoutDiscardCommand } from './library-messages.js';
 import { stalledQueues } from './stalled-queues.js';
 import { unknownService } from './unknown-service.js';
 
@@ -47,17 +46,24 @@ export const listProblems = async (
     try {
       return { data: await readInTime(read(database)), unavailable: [] };
     } catch (error) {
-      const message = `The console cannot read its database: ${messageOf(error)}. Check PostgreSQL and the console's URL for it.`;
-      return { data: [{ service, code: 'database_unavailable', severity: 'error', message } as const], unavailable: [service] };
+      return { data: [describeUnreadDatabase(service, error)], unavailable: [service] };
     }
   };
   const results = await Promise.all(databases.map(check));
   return { data: results.flatMap(({ data }) => data), unavailable: results.flatMap(({ unavailable }) => unavailable) };
 };
 
+export const describeUnreadDatabase = (service: string, error: unknown): SystemProblem => {
+  if (error instanceof OutdatedSchema) return { service, code: 'schema_incomplete', severity: 'error', message: error.message };
+  const reason = messageOf(error);
+  const message = `The console cannot read its database: ${reason}. Check PostgreSQL and the console's URL for it.`;
+  return { service, code: 'database_unavailable', severity: 'error', message, reason };
+};
+
 /** Where every handler has a timeout, a slow handler and the queue behind it are only warnings, because a handler that hangs will time out. */
 const tolerateSlowHandlers = (problems: readonly SystemProblem[]): readonly SystemProblem[] => {
-  const hasSlowHandler = (consumer: string): boolean => problems.some((problem) => isSlowHandlerOf(consumer, problem));
+  const hasSlowHandler = (consumer: string): boolean =>
+    problems.some((problem) => problem.code === 'slow_handler' && problem.consumer === consumer);
   return problems.map((problem) => {
     const isTolerated = problem.code === 'slow_handler' || (problem.code === 'queue_stalled' && hasSlowHandler(problem.service));
     return isTolerated ? { ...problem, severity: 'warning' } : problem;
@@ -72,12 +78,10 @@ export const readProblems = async (
 ): Promise<readonly SystemProblem[]> => {
   const { service } = database;
   return [
-    ...(await problemsOfStatus(database, namespace)).map(({ code, message }): SystemProblem => ({
+    ...(await problemsOfStatus(database, namespace)).map((problem): SystemProblem => ({
       service,
-      code,
       severity: 'error',
-      // An operator in a hurry runs the command that is printed, and after a discard an order could stay without its payment for ever.
-      message: withoutDiscardCommand(message),
+      ...problem,
     })),
     ...(await readOnlyDatabase(database)),
     ...(await problemsOfConsumers(database, namespace)),
@@ -99,15 +103,16 @@ const problemsOfStatus = async (database: ServiceDatabase, namespace: string): P
   return [
     ...(await problemsOfRelay(database)),
     ...(await problemsOfInstances(database)),
-    // As in `status()`, a failure of this check is ignored: earlier schemas lack the functions, and a role may lack the right to call them.
+    // As in `status()`, a failure of this check is ignored, because a role may lack the right to call its functions.
     ...(await new MissingConsumers({ database, service }, namespace).problems().catch(() => [])),
-    ...(await readOldTransactionProblems(database).catch(withoutTable)),
+    ...(await readOldTransactionProblems(database)),
   ];
 };
 
 /** The library advises starting an instance whenever no relay leads, but the console can see whether that would help. */
 const problemsOfRelay = async (database: ServiceDatabase): Promise<readonly Problem[]> => {
-  const problems = await readRelayProblems(database, database.service).catch(withoutTable);
+  // An operator in a hurry runs the command that is printed, and after a discard an order could stay without its payment for ever.
+  const problems = await readRelayProblems(database, database.service, { offersDiscard: false });
   const others = problems.filter(({ code }) => code !== 'no_relay');
   if (others.length === problems.length) return problems;
   if ((await database.instances()).length > 0) {
@@ -123,20 +128,19 @@ const problemsOfRelay = async (database: ServiceDatabase): Promise<readonly Prob
 
 const problemsOfInstances = async (database: ServiceDatabase): Promise<readonly Problem[]> => {
   const current: Problem[] = [];
-  for (const problem of await readReportedProblems(database, database.service).catch(withoutTable))
+  for (const problem of await readReportedProblems(database, database.service))
     if (!(await isHandledTimeout(database, problem))) current.push(problem);
   return current;
 };
 
 /** Whether a timed-out event has been handled since. Its instance keeps reporting it for 150 seconds if another instance handled the retry. */
-const isHandledTimeout = async (database: ServiceDatabase, problem: Problem): Promise<boolean> => {
-  const timeout = parseHandlerTimeout(problem);
-  if (!timeout) return false;
-  const rows = await database.queryOptional({
+const isHandledTimeout = async (database: ServiceDatabase, { code, consumer, eventId }: Problem): Promise<boolean> => {
+  if (code !== 'handler_timeout' || eventId === undefined) return false;
+  const rows = await database.query({
     text: `select 1 from ${await database.handledMessages()} where service = $1 and id = $2 and handled_at > now() - interval '3 minutes'
            union all
            select 1 from eventing.fired_timers where consumer = $1 and id::text = $2 and fired_at > now() - interval '3 minutes'`,
-    values: [timeout.consumer, timeout.eventId],
+    values: [consumer, eventId],
   });
   return rows.length > 0;
 };
@@ -198,7 +202,7 @@ const pausedConsumers = async (database: ServiceDatabase): Promise<readonly Syst
 /** Only a warning: a service may publish types that no other service needs. */
 const unroutedEvents = async (database: ServiceDatabase): Promise<readonly SystemProblem[]> => {
   const { service } = database;
-  const rows = await database.queryOptional<{ events: number; since: Date }>({
+  const rows = await database.query<{ events: number; since: Date }>({
     text: `select sum(unrouted)::int as events, min(at) - interval '1 minute' as since from eventing.samples
            where consumer = $1 and at > now() - interval '1 day' and unrouted > 0 having count(*) > 0`,
     values: [service],

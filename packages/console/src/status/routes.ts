@@ -1,4 +1,4 @@
-import { systemOperations } from '@ordermill/contracts/library';
+import { systemOperations, uuidRegex } from '@ordermill/contracts/library';
 import { invalidField } from '@ordermill/kernel';
 import type { Application } from '../application.js';
 import { readTimers, readTimerTotals, timerName } from '../consumers/timers.js';
@@ -18,7 +18,6 @@ interface System {
   readonly readOnly: boolean;
 }
 
-const uuid = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/;
 
 export const systemRoutes = (
   { databases, mount }: RouteContext,
@@ -59,7 +58,7 @@ export const systemRoutes = (
       return { ...page, totals: results.map(({ totals }) => totals), unavailable };
     },
     listAudit: async ({ query: { service, limit, cursor } }) => {
-      const after = parseCursor(cursor, uuid);
+      const after = parseCursor(cursor, uuidRegex);
       const { results, unavailable } = await readAll(databasesOf(databases, service), (database) =>
         database.audit(limit + 1, after),
       );

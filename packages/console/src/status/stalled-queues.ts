@@ -40,7 +40,7 @@ export const stalledQueues = async (database: ServiceDatabase, checker: LossChec
  * is the longest. A consumer with failed attempts is left out, because it has not stalled: it is moving its work to the retries.
  */
 const readActiveConsumers = (database: ServiceDatabase): Promise<readonly ActiveConsumer[]> =>
-  database.queryOptional({
+  database.query({
     text: `select consumer, running.handles_batches as "handlesBatches",
              exists (select from eventing.jobs where consumer = known.consumer and key is null and due < minute_ago)
              or exists (select from eventing.jobs where consumer = known.consumer and key is not null and due < minute_ago and not ${isJustSet})

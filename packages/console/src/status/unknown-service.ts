@@ -1,5 +1,6 @@
 import type { SystemProblem } from '@ordermill/contracts/library';
 import { messageOf } from '@ordermill/eventing/internal';
+import { OutdatedSchema } from '../database/errors.js';
 import type { ServiceDatabase } from '../database/service-database.js';
 import { isOfService } from '../database/tables.js';
 import type { Broker } from '../queues/broker.js';
@@ -16,6 +17,7 @@ export const listStartWarnings = async (
     try {
       return (await unknownService(database)).map(({ service, message }) => `${service}: ${message}`);
     } catch (error) {
+      if (error instanceof OutdatedSchema) return [error.message];
       return [`${database.service}: Check the URL of its database: ${messageOf(error)}`];
     }
   };
@@ -34,7 +36,7 @@ export const listStartWarnings = async (
 export const unknownService = async (database: ServiceDatabase): Promise<readonly SystemProblem[]> => {
   const { service } = database;
   // A service gets a row for its relay when it first starts.
-  const relays = await database.queryOptional<{ service: string }>({ text: 'select service from eventing.relays order by 1' });
+  const relays = await database.query<{ service: string }>({ text: 'select service from eventing.relays order by 1' });
   const started = relays.map((relay) => relay.service);
   if (started.includes(service) || (await hasOtherRows(database))) return [];
   const others = started.length > 0 ? ` It has rows of: ${started.join(', ')}.` : '';
@@ -44,7 +46,7 @@ export const unknownService = async (database: ServiceDatabase): Promise<readonl
 
 /** A process can publish events and set timers without ever calling `start()`. */
 const hasOtherRows = async (database: ServiceDatabase): Promise<boolean> => {
-  const [row] = await database.queryOptional<{ found: boolean }>({
+  const [row] = await database.query<{ found: boolean }>({
     text: `select exists (select from (select service from eventing.event_log order by position desc limit $2) newest where service = $1)
              or exists (select from (select service from eventing.inbox order by handled_at desc limit $2) newest where ${isOfService('$1')})
              or exists (select from eventing.timers where service = $1) as found`,

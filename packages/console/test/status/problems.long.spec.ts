@@ -41,7 +41,8 @@ describe('The problems in the console', () => {
     sinon.stub(performance, 'now').callsFake(() => now() + 61_000);
     await until(async () => (await slowHandlers()).length > 0);
     const [problem] = await slowHandlers();
-    expect(problem).to.include({ service: 'billing', severity: 'error' });
+    expect(problem).to.include({ service: 'billing', severity: 'error', consumer: 'billing' });
+    expect(problem?.eventId).to.be.a('string');
     expect(problem?.message).to.include('subject A-1');
     finish?.();
     await until(async () => (await slowHandlers()).length === 0);
@@ -142,16 +143,20 @@ describe('The problems in the console', () => {
   for (const [name, statements] of Object.entries(healthy))
     it(`include no stall for ${name}`, async () => expect(await findStalls(statements)).to.deep.equal([]));
 
-  const reports = (code: string, message: string): string =>
-    `update eventing.instances set schedules = '${JSON.stringify({ 'status: problems': [{ code, message }] })}' where id = 'one'`;
-  const slow = (consumer: string): string => reports('slow_handler', `A handler of ${consumer} has run for 70 seconds.`);
-  const timedOut = (id: string): string =>
-    reports('handler_timeout', `A handler of shipping was given up on order.sent ${id} (subject A-1): too slow.`);
+  const reports = (problem: object): string =>
+    `update eventing.instances set schedules = '${JSON.stringify({ 'status: problems': [{ message: 'Look.', ...problem }] })}' where id = 'one'`;
+  const slow = (consumer: string): string => reports({ code: 'slow_handler', consumer });
+  const timedOut = (eventId: string): string => reports({ code: 'handler_timeout', consumer: 'shipping', eventId });
   const withTimeouts: Record<string, readonly [expected: string, ...statements: string[]]> = {
     'work behind a slow handler': ['warning slow_handler, warning queue_stalled', slow('shipping'), job(70)],
     'a stall beside a slow consumer': ['warning slow_handler, error queue_stalled', slow('shipping.labels'), job(70)],
     'a timeout whose retry waits': ['error handler_timeout', timedOut('second'), handled(5)],
     'a timeout whose retry another instance handled': ['', timedOut('first'), handled(5)],
+    'a timeout that has only a message, as from 0.11.0': [
+      'error handler_timeout',
+      reports({ code: 'handler_timeout' }),
+      handled(5),
+    ],
   };
 
   for (const [name, [expected, ...statements]] of Object.entries(withTimeouts))

@@ -15,7 +15,13 @@ export type ReadyResponse = z.infer<typeof readyResponse>;
 /** What one replica has just found wrong with its database and its broker. */
 export const linksResponse = z.object({
   service: textLike('order'),
-  problems: z.array(z.object({ code: textLike('consumer_detached'), message: textLike('It is not attached to its queues.') })),
+  problems: z.array(
+    z.object({
+      code: textLike('consumer_detached'),
+      message: textLike('It is not attached to its queues.'),
+      reason: textLike('connect ECONNREFUSED').optional(),
+    }),
+  ),
 });
 
 export type LinksResponse = z.infer<typeof linksResponse>;

@@ -7,6 +7,7 @@ import { lostEventOperations } from '../library/console/lost-events.js';
 import { retryOperations } from '../library/console/retries.js';
 import * as replays from '../library/console/replays.js';
 import * as sagas from '../library/console/sagas.js';
+import { statusOperations } from '../library/console/status.js';
 import * as system from '../library/console/system.js';
 import { historyEntry } from '../library/history.js';
 import type { Operation } from '../library/operation.js';
@@ -54,6 +55,7 @@ export const operations: Readonly<Record<string, Operation>> = {
   ...sagas.sagaOperations,
   ...system.crashTestOperations,
   ...system.problemOperations,
+  ...statusOperations,
   ...journeys.journeyOperations,
   ...users.userOperations,
   ...session.sessionOperations,

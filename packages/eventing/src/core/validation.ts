@@ -32,6 +32,16 @@ export class InvalidValue extends Error {
   override readonly name = 'InvalidValue';
 }
 
+/** An InvalidValue that is about one option, so that a form can show `reason` beside its field. */
+export class InvalidOption extends InvalidValue {
+  constructor(
+    readonly option: string,
+    readonly reason: string,
+  ) {
+    super(`${option}: ${reason}`);
+  }
+}
+
 /** The value as the schema returns it; rejects with InvalidValue. */
 export const validate = async <Output>(schema: Schema<unknown, Output>, value: unknown): Promise<Output> =>
   outputOf(await schema['~standard'].validate(value));
@@ -79,7 +89,7 @@ export const checkService = (service: unknown, namespace = shopNamespace): void 
 
 export const checkText = (field: string, value: unknown): void => {
   if (typeof value !== 'string' || value === '' || Buffer.byteLength(value) > 255 || /[\0\p{Cs}]/u.test(value))
-    throw new InvalidValue(`${field}: must be text of 1 to 255 bytes, without NUL or half of a surrogate pair`);
+    throw new InvalidOption(field, 'must be text of 1 to 255 bytes, without NUL or half of a surrogate pair');
 };
 
 const maxBytes = 1024 * 1024;

@@ -69,8 +69,13 @@ export const discardRefusedEvent = async (database: Queryable, service: string, 
   return isDiscarded;
 };
 
-export const describeRefusal = (service: string, { id, type, subject, error }: Named): string =>
+export const explainRefusal = ({ id, type, subject, error }: Named): string =>
   `The event ${id} (${type}, subject ${JSON.stringify(subject)}) was refused: ${error.replace(/\.$/, '')}. ` +
-  'It is tried again, and later events of its subject wait. Remove the cause: if a queue is full, start its consumer or raise its limit. ' +
+  'It is tried again, and later events of its subject wait. Remove the cause: if a queue is full, start its consumer or raise its limit.';
+
+/** As `explainRefusal`, and also offers the command that discards the event. */
+export const describeRefusal = (service: string, event: Named): string => {
   // Events of other producers can have any id.
-  `To lose the event instead, run: ${adviseCommand(`discard --service ${service} --id ${/^\w[\w.:-]*$/.test(id) ? id : 'ID'}`)}`;
+  const id = /^\w[\w.:-]*$/.test(event.id) ? event.id : 'ID';
+  return `${explainRefusal(event)} To lose the event instead, run: ${adviseCommand(`discard --service ${service} --id ${id}`)}`;
+};

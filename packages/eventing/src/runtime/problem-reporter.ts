@@ -68,18 +68,19 @@ export class ProblemReporter {
 
   private async store(problems: readonly Problem[]): Promise<void> {
     const { log, instanceId } = this.context;
-    const storable = problems.slice(0, maxProblems).map(({ code, message }) => ({
-      code,
-      // A message can quote an event or an error, and jsonb rejects NUL and half of a surrogate pair.
-      message: shorten(message, maxMessageLength).replaceAll(/[\p{Cc}\p{Cs}]/gu, ' '),
-    }));
+    const storable = JSON.stringify(problems.slice(0, maxProblems), (_name, value: unknown) =>
+      typeof value === 'string' ? toStorable(value) : value,
+    );
     await log.database.query({
       text: `update eventing.instances set schedules = schedules || jsonb_build_object('${key}', $2::text::jsonb) where id = $1::text`,
-      values: [instanceId, JSON.stringify(storable)],
+      values: [instanceId, storable],
     });
     this.stored = { codes: codesOf(problems), at: performance.now() };
   }
 }
+
+/** A message can quote an event or an error, and jsonb rejects NUL and half of a surrogate pair. */
+const toStorable = (text: string): string => shorten(text, maxMessageLength).replaceAll(/[\p{Cc}\p{Cs}]/gu, ' ');
 
 const codesOf = (problems: readonly Problem[]): string => [...new Set(problems.map(({ code }) => code))].join();
 

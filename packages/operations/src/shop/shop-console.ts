@@ -43,7 +43,7 @@ const shopExtension =
         ...(isShop ? [userRoutes(sources, urls['order'], expectWritable)] : []),
         ...(crashTest ? [crashTestRoutes(crashTest)] : []),
       ],
-      onAccounts: (checker) => measureLosses(checker, closing.signal),
+      onLossChecker: (checker) => measureLosses(checker, closing.signal),
       close: () => {
         closing.abort();
         stopMeasuring();

@@ -32,7 +32,7 @@ import type {
   SagaResponse,
   SagaSummary,
   ScheduleResponse,
-  SystemProblem,
+  StatusResponse,
   TimerResponse,
   TimerTotals,
 } from '@ordermill/contracts';
@@ -68,7 +68,7 @@ export const consoleQuery = queryOptions({
 
 export const queuesQuery = read<Answers<QueueResponse>>('/api/ops/queues');
 export const relaysQuery = read<Answers<RelayResponse>>('/api/ops/relay');
-export const problemsQuery = read<Answers<SystemProblem>>('/api/ops/problems');
+export const statusQuery = read<StatusResponse>('/api/ops/status');
 export const consumersQuery = read<Answers<ConsumerResponse>>('/api/ops/consumers');
 export const schedulesQuery = read<Answers<ScheduleResponse>>('/api/ops/schedules');
 export const mostHeld = 100;

@@ -109,6 +109,7 @@ const quote = (tablePath: string): string => tablePath.split('.').map(pg.escapeI
 
 const cannotWrite = (reason: string): Problem => ({
   code: 'database_unavailable',
+  reason,
   message: `It cannot write to its database: ${reason}. Check PostgreSQL and DATABASE_URL.`,
 });
 

@@ -41,6 +41,10 @@ export const relayResponse = z.object({
     .boolean()
     .optional()
     .meta({ description: 'Only for a relay that is late: whether it is working through its backlog.' }),
+  late: z
+    .boolean()
+    .optional()
+    .meta({ description: 'True when an event has waited for 10 seconds, and the backlog does not move.' }),
 });
 export const relayList = z.object({ data: z.array(relayResponse), unavailable });
 
@@ -99,15 +103,9 @@ export const auditEntry = z.object({
   target: textLike('shipping.labels')
     .optional()
     .meta({ description: 'The consumer, schedule, timer, job or saga that the action is about.' }),
-  // Servers of an earlier release send null in place of the empty text.
-  letterId: z
-    .string()
-    .nullable()
-    .transform((id) => id ?? '')
-    .pipe(textLike('payment.7d9f2c14-3b6a-4e0f-9a55-1c2d3e4f5a6b'))
-    .meta({
-      description: 'Empty when the action is not about a dead letter.',
-    }),
+  letterId: textLike('payment.7d9f2c14-3b6a-4e0f-9a55-1c2d3e4f5a6b').meta({
+    description: 'Empty when the action is not about a dead letter.',
+  }),
   eventId: z.string().nullable(),
   eventType: z.string().nullable(),
   error: textLike('The mail server refused the address.')
@@ -187,6 +185,12 @@ export const systemProblem = z.object({
   severity: z.enum(['error', 'warning']).meta({ description: '`error`: something waits for an operator.' }),
   message: textLike('A refund of 10.00 EUR has stopped.'),
   orderId: textLike('01a1fcaa-8b52-7417-a60b-52b7150fb667').optional(),
+  consumer: textLike('shipping.labels').optional().meta({ description: 'The consumer whose handler is slow or has timed out.' }),
+  eventId: textLike('01a1fcab-9c3d-7b20-8e15-4f6a7b8c9d0e')
+    .optional()
+    .meta({ description: 'The event which that handler was handling.' }),
+  reason: textLike('connect ECONNREFUSED').optional().meta({ description: 'For `database_unavailable`: the error alone.' }),
+  unreachable: z.boolean().optional().meta({ description: 'For `broker_unavailable`: true if no connection can be made.' }),
 });
 export const systemProblemList = z.object({ data: z.array(systemProblem), unavailable });
 

@@ -2,7 +2,7 @@ import type { Queryable } from '../../core/database-client.js';
 import type { CloudEvent } from '../../core/event.js';
 import type { ConsumerQueue, EventBus } from '../../core/ports.js';
 import { matchesTopic } from '../../core/topics.js';
-import { InvalidValue } from '../../core/validation.js';
+import { InvalidOption } from '../../core/validation.js';
 import { countWaiting } from '../../queue/counts.js';
 import type { PostgresBus } from '../../transports/postgres/bus.js';
 import type { RoutedMessage } from '../../transports/routed-message.js';
@@ -35,17 +35,21 @@ export const listRecipients = async (database: Queryable, only?: string): Promis
   return rows.map(({ recipient }) => JSON.parse(recipient) as Recipient);
 };
 
-export const unknownConsumer = (name: string, known: readonly Recipient[]): InvalidValue => {
+export const unknownConsumer = (name: string, known: readonly Recipient[]): InvalidOption => {
   const names = known.slice(0, 50).map(({ consumer }) => consumer);
-  return new InvalidValue(
-    `to: there is no consumer "${name}" that gets events of this service. Start it first. Consumers of this database: ${names.join(', ') || 'none'}`,
+  return new InvalidOption(
+    'to',
+    `there is no consumer "${name}" that gets events of this service. Start it first. Consumers of this database: ${names.join(', ') || 'none'}`,
   );
 };
 
 /** Throws InvalidValue unless a pattern matches the type or the routing key. */
 export const checkHandlers = (consumer: string, patterns: readonly string[], type: string, routingKey = type): void => {
   if (patterns.some((pattern) => matchesTopic(pattern, type) || matchesTopic(pattern, routingKey))) return;
-  throw new InvalidValue(`types: ${consumer} has no handler for "${type}". It receives: ${patterns.join(', ') || 'no events'}`);
+  throw new InvalidOption(
+    'types',
+    `${consumer} has no handler for "${type}". It receives: ${patterns.join(', ') || 'no events'}`,
+  );
 };
 
 export interface Addressed {

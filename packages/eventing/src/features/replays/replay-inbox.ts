@@ -1,6 +1,6 @@
 import { dayMs } from '../../core/checks.js';
 import type { Queryable } from '../../core/database-client.js';
-import { InvalidValue } from '../../core/validation.js';
+import { InvalidOption } from '../../core/validation.js';
 
 // A replay is safe as long as the consumer's inbox still has the records of the events that it has handled. So retention notes the time of the
 // newest event whose record it deletes, in the row `inbox:CONSUMER` of eventing.deleted_events. The name of a service has no colon.
@@ -36,13 +36,15 @@ export const readInboxMemory = async (database: Queryable, consumer: string, ret
 /** Throws InvalidValue when the consumer's inbox may have forgotten an event of this time. */
 export const checkRemembered = (consumer: string, { deletedUntil, retentionMs }: InboxMemory, time: number): void => {
   if (retentionMs !== undefined && time < Date.now() - retentionMs)
-    throw new InvalidValue(
-      `since: the inbox of ${consumer} forgets events after ${Number((retentionMs / dayMs).toPrecision(3))} days, so older ones could take effect twice. ` +
+    throw new InvalidOption(
+      'since',
+      `the inbox of ${consumer} forgets events after ${Number((retentionMs / dayMs).toPrecision(3))} days, so older ones could take effect twice. ` +
         'Choose a later time. If the consumer is new, or duplicates do no harm, use force',
     );
   if (deletedUntil !== null && time <= deletedUntil)
-    throw new InvalidValue(
-      `since: the inbox of ${consumer} has forgotten events up to ${new Date(deletedUntil).toISOString()}, so they could take effect twice. ` +
+    throw new InvalidOption(
+      'since',
+      `the inbox of ${consumer} has forgotten events up to ${new Date(deletedUntil).toISOString()}, so they could take effect twice. ` +
         'Choose a later time. If duplicates do no harm, use force',
     );
 };

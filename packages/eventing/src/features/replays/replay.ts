@@ -4,7 +4,7 @@ import { pauseBefore } from '../../core/background.js';
 import { serviceOf } from '../../core/consumer-names.js';
 import type { Queryable } from '../../core/database-client.js';
 import { isDate } from '../../core/realms.js';
-import { checkText, InvalidValue } from '../../core/validation.js';
+import { checkText, InvalidOption, InvalidValue } from '../../core/validation.js';
 import { readInstances } from '../../postgres/instances.js';
 import { checkHandlers, listRecipients, type Recipient, unknownConsumer } from './recipients.js';
 import { checkRemembered, readInboxMemory } from './replay-inbox.js';
@@ -82,16 +82,16 @@ const checked = (options: ReplayOptions, now: number): Required<ReplayOptions> =
   const { to, since, types, force = false, ...others }: Partial<Record<keyof ReplayOptions, unknown>> = { ...options };
   const [unknown] = Object.keys(others);
   if (unknown !== undefined)
-    throw new InvalidValue(`${unknown}: is not an option of a replay. It takes to, since, types and force`);
+    throw new InvalidOption(unknown, 'is not an option of a replay. It takes to, since, types and force');
   if (typeof to !== 'string' || !/^[a-z\d][\w-]{0,62}(\.[\w-]{1,63})?$/i.test(to))
-    throw new InvalidValue('to: must be the name of one consumer: SERVICE or SERVICE.NAME');
-  if (!(isDate(since) && since.getTime() >= 0)) throw new InvalidValue('since: must be a Date from the year 1970 on');
+    throw new InvalidOption('to', 'must be the name of one consumer: SERVICE or SERVICE.NAME');
+  if (!(isDate(since) && since.getTime() >= 0)) throw new InvalidOption('since', 'must be a Date from the year 1970 on');
   if (since.getTime() > now + clockDifferenceMs)
-    throw new InvalidValue(`since: is in the future: ${since.toISOString()}. Check its date and its time zone`);
+    throw new InvalidOption('since', `is in the future: ${since.toISOString()}. Check its date and its time zone`);
   if (!Array.isArray(types) || types.length === 0 || types.length > maxTypes)
-    throw new InvalidValue(`types: must be a list of 1 to ${maxTypes} event types`);
+    throw new InvalidOption('types', `must be a list of 1 to ${maxTypes} event types`);
   for (const type of types) checkText('types', type);
-  if (typeof force !== 'boolean') throw new InvalidValue('force: must be true or false');
+  if (typeof force !== 'boolean') throw new InvalidOption('force', 'must be true or false');
   return { to, since: new Date(since), types: [...new Set(types as string[])], force };
 };
 
@@ -115,8 +115,9 @@ const findRecipient = async (database: Queryable, publisher: Publisher, name: st
   );
   if (mayHaveQueue || (instances.length === 0 && !usesThisDatabase)) return undefined;
   if (fullNames.some((full) => unstarted.includes(full)))
-    throw new InvalidValue(
-      `to: the consumer "${name}" has not started yet. Call start() before replay(). In NestJS, call replay() after app.listen() or app.init(), not in a lifecycle hook`,
+    throw new InvalidOption(
+      'to',
+      `the consumer "${name}" has not started yet. Call start() before replay(). In NestJS, call replay() after app.listen() or app.init(), not in a lifecycle hook`,
     );
   throw unknownConsumer(name, known);
 };

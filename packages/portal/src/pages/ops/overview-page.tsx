@@ -1,43 +1,36 @@
 import { Anchor, Button, Group, Progress, Stack, Table, Text } from '@mantine/core';
-import type { CrashTest, QueueResponse, SystemProblem } from '@ordermill/contracts';
+import type { CrashTest, ServiceStatus } from '@ordermill/contracts';
 import { useQuery } from '@tanstack/react-query';
 import { Link } from 'react-router';
-import {
-  consoleQuery,
-  crashTestQuery,
-  problemsQuery,
-  relaysQuery,
-  startCrashTest,
-  timersQuery,
-  useOpsAction,
-} from '../../api/operations.js';
+import { crashTestQuery, startCrashTest, statusQuery, useOpsAction } from '../../api/operations.js';
+import { useSession } from '../../api/session.js';
 import { PageHeader, Panel } from '../../components/page.js';
 import { StatusBadge } from '../../components/values.js';
-import type { Badge as Status } from '../../format/words.js';
-import { describeShopWork, isLate, isStopped, type Problem, problemsOf } from './problems.js';
+import { type Badge, sentence } from '../../format/words.js';
+import { describeProblems, describeShopWork, type Problem } from './problems.js';
 import { Loaded, Notice, TextLink } from './parts.js';
-import { useSystemState } from './system-state.js';
 import { duration, numeral, serviceTitle } from './words.js';
 
 /** The state of each service, and then what needs attention. */
 export const OverviewPage = () => {
-  const { state, queues, isComplete } = useSystemState();
-  const problems = problemsOf(state);
-  const shopWork = describeShopWork(state);
+  const status = useQuery(statusQuery);
+  const isShop = useSession().mode !== 'none';
+  const problems = describeProblems(status.data?.problems ?? [], isShop);
+  const shopWork = describeShopWork(status.data?.problems ?? [], isShop);
   return (
     <>
       <PageHeader title="Operations" below="The state of the system now. It is read again every few seconds." />
       <Stack gap="lg">
         <Panel title="Services">
-          <Loaded query={queues} what="queues" showsUnknown>
-            {({ data }) => <Services queues={data} unavailable={state.unavailable} />}
+          <Loaded query={status} what="services">
+            {({ services }) => <Services services={services} />}
           </Loaded>
         </Panel>
         <Stack gap="sm" component="section" aria-label="What needs attention">
           {problems.map((problem, index) => (
             <ProblemNotice key={`${index} ${problem.title}`} problem={problem} />
           ))}
-          {problems.length === 0 && isComplete && (
+          {problems.length === 0 && status.isSuccess && (
             <Notice color="green" title={shopWork === undefined ? 'Nothing needs attention' : 'Nothing needs an operator'}>
               All services run, events are published on time, and there are no dead letters.
             </Notice>
@@ -69,110 +62,62 @@ const ProblemNotice = ({ problem: { isUrgent, title, text, to, act } }: { readon
   </Notice>
 );
 
-interface ServicesProps {
-  readonly queues: readonly QueueResponse[];
-  readonly unavailable: readonly string[];
-}
+const Services = ({ services }: { readonly services: readonly ServiceStatus[] }) => (
+  <Table.ScrollContainer minWidth={640} type="native" tabIndex={0} role="group" aria-label="Services">
+    <Table verticalSpacing="sm" highlightOnHover>
+      <Table.Thead>
+        <Table.Tr>
+          <Table.Th>Service</Table.Th>
+          <Table.Th>State</Table.Th>
+          <Table.Th ta="right">Dead letters</Table.Th>
+          <Table.Th ta="right">Events to publish</Table.Th>
+          <Table.Th ta="right">Messages waiting</Table.Th>
+          <Table.Th ta="right">Retries waiting</Table.Th>
+          <Table.Th ta="right">Timers</Table.Th>
+        </Table.Tr>
+      </Table.Thead>
+      <Table.Tbody>
+        {services.map((status) => (
+          <ServiceRow key={status.service} status={status} />
+        ))}
+      </Table.Tbody>
+    </Table>
+  </Table.ScrollContainer>
+);
 
-const Services = ({ queues, unavailable }: ServicesProps) => {
-  const { data } = useQuery(consoleQuery);
-  const reported = useQuery(problemsQuery);
-  const errors = (reported.data?.data ?? []).filter((problem) => problem.severity === 'error' && !isAboutWork(problem));
-  const relays = useQuery(relaysQuery).data?.data;
-  const timers = useQuery(timersQuery({ limit: '1' })).data?.totals;
-  const rows = data?.services.flatMap((owner) => {
-    const consumers = queues.map(({ service }) => service).filter((name) => name.startsWith(`${owner}.`));
-    return [owner, ...new Set(consumers)].map((service) => ({ owner, service }));
-  });
-  return (
-    <Table.ScrollContainer minWidth={640} type="native" tabIndex={0} role="group" aria-label="Services">
-      <Table verticalSpacing="sm" highlightOnHover>
-        <Table.Thead>
-          <Table.Tr>
-            <Table.Th>Service</Table.Th>
-            <Table.Th>State</Table.Th>
-            <Table.Th ta="right">Dead letters</Table.Th>
-            <Table.Th ta="right">Events to publish</Table.Th>
-            <Table.Th ta="right">Messages waiting</Table.Th>
-            <Table.Th ta="right">Retries waiting</Table.Th>
-            <Table.Th ta="right">Timers</Table.Th>
-          </Table.Tr>
-        </Table.Thead>
-        <Table.Tbody>
-          {rows?.map(({ owner, service }) => {
-            const own = queues.filter((queue) => queue.service === service);
-            const waiting = (role: QueueResponse['role']): number =>
-              own.reduce((sum, queue) => sum + (queue.role === role ? queue.ready : 0), 0);
-            const isPartlyRead = unavailable.includes(owner) || own.some(({ unknown }) => unknown);
-            const textOf = (count: number): string => (count === 0 && isPartlyRead ? 'Unknown' : numeral(count));
-            const timersWaiting = timers?.find((each) => each.service === service)?.waiting;
-            const relay = relays?.find((each) => each.service === owner);
-            const isService = service === owner;
-            const letters = waiting('dead letters');
-            return (
-              <Table.Tr key={service}>
-                <Table.Th scope="row">{serviceTitle(service)}</Table.Th>
-                <Table.Td>
-                  <StatusBadge
-                    badge={stateOf({
-                      isChecked: reported.isSuccess && relay !== undefined && !isPartlyRead,
-                      hasErrors: errors.some((problem) => problem.service === service || problem.service === owner),
-                      isUnavailable: unavailable.includes(owner),
-                      consumers: isPartlyRead ? undefined : own.find(({ role }) => role === 'events')?.consumers,
-                      isPaused: own.some(({ paused }) => paused),
-                      isBehind: isService && relay !== undefined && isLate(relay),
-                      hasStopped: isService && relay !== undefined && isStopped(relay, queues),
-                    })}
-                  />
-                </Table.Td>
-                <Table.Td ta="right">
-                  {letters === 0 ? (
-                    textOf(letters)
-                  ) : (
-                    <Anchor component={Link} to={`/ops/dead-letters?consumer=${service}`} size="sm" fw={600}>
-                      {numeral(letters)}
-                    </Anchor>
-                  )}
-                </Table.Td>
-                <Table.Td ta="right">
-                  {isService && relay ? numeral(relay.pending) : '–'}
-                  {isService && relay && relay.lagSeconds >= 1 && ` (${duration(relay.lagSeconds * 1_000)} late)`}
-                </Table.Td>
-                <Table.Td ta="right">{textOf(waiting('events'))}</Table.Td>
-                <Table.Td ta="right">{textOf(waiting('retry'))}</Table.Td>
-                <Table.Td ta="right">{isService && timersWaiting !== undefined ? numeral(timersWaiting) : '–'}</Table.Td>
-              </Table.Tr>
-            );
-          })}
-        </Table.Tbody>
-      </Table>
-    </Table.ScrollContainer>
-  );
+const tones: Partial<Record<ServiceStatus['state'], Badge['tone']>> = {
+  running: 'good',
+  paused: 'waiting',
+  'not checked': 'waiting',
 };
 
-/** These problems concern single orders or subjects, or a lag that is judged separately, so the service itself may be working. */
-const isAboutWork = ({ code, orderId }: SystemProblem): boolean =>
-  orderId !== undefined || ['more_payments', 'subjects_held', 'relay_behind'].includes(code);
-
-interface ServiceState {
-  readonly isChecked: boolean;
-  readonly hasErrors: boolean;
-  /** Undefined when the service has no queue, because it handles no events. */
-  readonly consumers: number | undefined;
-  readonly isBehind: boolean;
-  readonly isUnavailable: boolean;
-  readonly hasStopped: boolean;
-  readonly isPaused: boolean;
-}
-
-const stateOf = ({ isChecked, hasErrors, consumers, isBehind, isUnavailable, hasStopped, isPaused }: ServiceState): Status => {
-  if (isPaused) return { text: 'Paused', tone: 'waiting' };
-  if (consumers === 0) return { text: 'Not connected', tone: 'bad' };
-  if (isUnavailable) return { text: 'No database', tone: 'bad' };
-  if (hasStopped) return { text: 'Not running', tone: 'bad' };
-  if (isBehind) return { text: 'Late', tone: 'bad' };
-  if (hasErrors) return { text: 'Has problems', tone: 'bad' };
-  return isChecked ? { text: 'Running', tone: 'good' } : { text: 'Not checked', tone: 'waiting' };
+const ServiceRow = ({ status }: { readonly status: ServiceStatus }) => {
+  const { service, state, deadLetters, unpublished, lagSeconds, queued, retrying, timers, incomplete } = status;
+  const textOf = (count: number | null): string => (count === null && incomplete ? 'Unknown' : numeral(count ?? 0));
+  return (
+    <Table.Tr>
+      <Table.Th scope="row">{serviceTitle(service)}</Table.Th>
+      <Table.Td>
+        <StatusBadge badge={{ text: sentence(state), tone: tones[state] ?? 'bad' }} />
+      </Table.Td>
+      <Table.Td ta="right">
+        {deadLetters ? (
+          <Anchor component={Link} to={`/ops/dead-letters?consumer=${service}`} size="sm" fw={600}>
+            {numeral(deadLetters)}
+          </Anchor>
+        ) : (
+          textOf(deadLetters)
+        )}
+      </Table.Td>
+      <Table.Td ta="right">
+        {unpublished === null ? '–' : numeral(unpublished)}
+        {lagSeconds !== null && lagSeconds >= 1 && ` (${duration(lagSeconds * 1_000)} late)`}
+      </Table.Td>
+      <Table.Td ta="right">{textOf(queued)}</Table.Td>
+      <Table.Td ta="right">{textOf(retrying)}</Table.Td>
+      <Table.Td ta="right">{timers === null ? '–' : numeral(timers)}</Table.Td>
+    </Table.Tr>
+  );
 };
 
 /** Shown in development only. */

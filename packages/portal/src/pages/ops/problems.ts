@@ -1,5 +1,5 @@
-import type { ProjectionResponse, QueueResponse, RelayResponse, SystemProblem, TimerTotals } from '@ordermill/contracts';
-import { counted, duration, journeyAddress, namedServices } from './words.js';
+import type { StatusProblem } from '@ordermill/contracts';
+import { counted, journeyAddress, namedServices } from './words.js';
 
 export interface Problem {
   readonly isUrgent: boolean;
@@ -10,112 +10,19 @@ export interface Problem {
   readonly act?: string;
 }
 
-export interface SystemState {
-  /** The messages of the requests that failed. */
-  readonly failures?: readonly string[];
-  readonly relays: readonly RelayResponse[];
-  /** Undefined while they are not known. */
-  readonly queues: readonly QueueResponse[] | undefined;
-  readonly timers: readonly TimerTotals[];
-  readonly projections: readonly ProjectionResponse[];
-  readonly reported?: readonly SystemProblem[];
-  /** Whether the portal has the pages of orders. */
-  readonly isShop?: boolean;
-  /** Services whose databases cannot be read. */
-  readonly unavailable: readonly string[];
-}
-
-const longestLagSeconds = 10;
-
-/** As in `ordermill status`, a backlog that moves is only load. */
-export const isLate = ({ lagSeconds, moving }: RelayResponse): boolean => lagSeconds >= longestLagSeconds && !moving;
-
-/** Whether a service that handles no events, and so has no queue, is down: no process publishes its events. */
-export const isStopped = ({ service, leading }: RelayResponse, queues: readonly QueueResponse[]): boolean =>
-  !leading && !queues.some((queue) => queue.service === service && queue.role === 'events');
-
-/** Whether the database of a consumer's service was not read. A consumer that is paused, busy or not in use then looks as if it had stopped. */
-export const isUnknown = (consumer: string, unavailable: readonly string[]): boolean =>
-  unavailable.includes(consumer.split('.')[0] ?? consumer);
-
-/** What needs an operator, the most urgent first. */
-export const problemsOf = (state: SystemState): readonly Problem[] => {
-  const { relays, queues = [], timers, projections, unavailable, reported = [], failures = [] } = state;
-  const explained = new Set(reported.filter(({ code }) => code === 'database_unavailable').map(({ service }) => service));
-  const uncounted = new Set(queues.filter(({ unknown }) => unknown).map(({ service }) => service));
-  const problems = [
-    ...failures.map((text) => ({ isUrgent: true, title: 'A part of the system could not be checked', text })),
-    ...unavailable
-      .filter((service) => !explained.has(service))
-      .map((service) =>
-        urgent(
-          `The database of the ${namedServices(service)} cannot be read`,
-          'Check that it runs and accepts connections.',
-          'queues',
-        ),
-      ),
-    ...[...uncounted]
-      .filter((name) => !reported.some(({ service, code }) => service === name && code === 'queue_missing'))
-      .map((service) =>
-        urgent(`The queues of the ${namedServices(service)} cannot be counted`, 'Check the nodes of RabbitMQ.', 'dead-letters'),
-      ),
-    ...queues
-      .filter(({ role, consumers, paused }) => role === 'events' && consumers === 0 && !paused)
-      .filter(({ service }) => !isUnknown(service, unavailable) && !uncounted.has(service))
-      .map(({ service, ready }) =>
-        urgent(
-          `The ${namedServices(service)} receives no messages`,
-          `Its queue has no consumer, and ${counted(ready, 'message')} wait there. Check that the service runs.`,
-          'queues',
-        ),
-      ),
-    ...relays
-      .filter((relay) => state.queues && isStopped(relay, state.queues) && !isUnknown(relay.service, unavailable))
-      .map(({ service }) =>
-        urgent(`The ${namedServices(service)} is not running`, 'No process publishes its events. Start it.', 'queues'),
-      ),
-    ...relays
-      .filter(isLate)
-      .map(({ service, pending, lagSeconds }) =>
-        urgent(
-          `The ${namedServices(service)} publishes its events late`,
-          `${counted(pending, 'event waits', 'events wait')}, the oldest for ${duration(lagSeconds * 1_000)}. Check the errors of the service.`,
-          'queues',
-        ),
-      ),
-    ...deadLetters(queues),
-    // The lag shows a relay that is behind earlier.
-    ...reported
-      .filter((problem) => problem.code !== 'relay_behind' && !isShopWork(problem, state))
-      .map((problem) => fromApi(problem, state)),
-    ...timers
-      .filter(({ failing }) => failing > 0)
-      .map(({ service, failing }) => ({
-        ...notUrgent(
-          `${counted(failing, 'timer')} of the ${namedServices(service)} failed`,
-          'Read the error, then fix its cause.',
-          'timers',
-        ),
-        to: `/ops/timers?service=${service}&failing=true`,
-      })),
-    ...projections
-      .filter(({ rebuild }) => rebuild?.status === 'failed')
-      .map(({ view, rebuild }) =>
-        notUrgent(`The rebuild of ${view} failed`, rebuild?.error ?? 'The current view is still used.', 'projections'),
-      ),
-  ];
-  return problems.toSorted((a, b) => Number(b.isUrgent) - Number(a.isUrgent));
-};
+/** A notice for each problem of the status, in its order. `isShop` says whether the portal has the pages of orders. */
+export const describeProblems = (problems: readonly StatusProblem[], isShop: boolean): readonly Problem[] =>
+  problems.filter((problem) => !(isShop && isShopWork(problem))).map((problem) => describeProblem(problem, isShop));
 
 /** Today lists the payment cases of orders for the shop's staff. A console without the shop has no such page, so it shows each case itself. */
-const isShopWork = ({ service, code, orderId }: SystemProblem, { isShop = false }: Pick<SystemState, 'isShop'>): boolean =>
-  isShop && service === 'payment' && (orderId !== undefined || code === 'more_payments');
+const isShopWork = ({ service, code, orderId }: StatusProblem): boolean =>
+  service === 'payment' && (orderId !== undefined || code === 'more_payments');
 
 /** One sentence for all the work that Today lists, if there is any. */
-export const describeShopWork = (state: Pick<SystemState, 'reported' | 'isShop'>): string | undefined => {
-  const work = (state.reported ?? []).filter((problem) => isShopWork(problem, state));
+export const describeShopWork = (problems: readonly StatusProblem[], isShop: boolean): string | undefined => {
+  const work = problems.filter(isShopWork);
   const cases = work.filter(({ orderId }) => orderId !== undefined);
-  if (cases.length === 0) return undefined;
+  if (!isShop || cases.length === 0) return undefined;
   const number = counted(
     cases.length,
     'payment case, such as a refund or a dispute, waits',
@@ -124,10 +31,25 @@ export const describeShopWork = (state: Pick<SystemState, 'reported' | 'isShop'>
   return `${cases.length < work.length ? 'More than ' : ''}${number} for the shop’s staff.`;
 };
 
-const fromApi = ({ service, code, severity, message, orderId }: SystemProblem, { isShop }: SystemState): Problem => {
+const describeProblem = ({ service = '', code, severity, message, orderId }: StatusProblem, isShop: boolean): Problem => {
   const name = namedServices(service);
+  const queues = { to: '/ops/queues', act: 'Open queues' };
+  const deadLetters = { to: `/ops/dead-letters?consumer=${service}`, act: 'Open dead letters' };
   const known: Readonly<Record<string, Pick<Problem, 'title' | 'to' | 'act'>>> = {
     database_unavailable: { title: `The database of the ${name} does not work` },
+    request_failed: { title: 'A part of the system could not be checked' },
+    schema_incomplete: { title: `The database of the ${name} must be migrated` },
+    no_consumer: { title: `The ${name} receives no messages`, ...queues },
+    no_relay: { title: `The ${name} publishes no events`, ...queues },
+    relay_behind: { title: `The ${name} publishes its events late`, ...queues },
+    queue_unknown: { title: `The queues of the ${name} cannot be counted`, ...deadLetters },
+    dead_letters: { title: `The ${name} has dead letters`, ...deadLetters },
+    timers_failing: {
+      title: `Timers of the ${name} failed`,
+      to: `/ops/timers?service=${service}&failing=true`,
+      act: 'Open timers',
+    },
+    rebuild_failed: { title: `A rebuild in the ${name} failed`, to: '/ops/projections', act: 'Open projections' },
     service_unreachable: { title: `An instance of the ${name} takes no requests` },
     broker_disconnected: { title: `The ${name} has lost RabbitMQ` },
     broker_blocked: { title: 'RabbitMQ accepts no events' },
@@ -145,11 +67,11 @@ const fromApi = ({ service, code, severity, message, orderId }: SystemProblem, {
       act: 'Open retries',
     },
     timers_late: { title: `A timer of the ${name} is late`, to: '/ops/timers', act: 'Open timers' },
-    queue_stalled: { title: `The queue of the ${name} does not move`, to: '/ops/queues', act: 'Open queues' },
+    queue_stalled: { title: `The queue of the ${name} does not move`, ...queues },
     handler_missing: { title: `Events of the ${name} wait for a process that has all handlers` },
     shop_database: { title: `An embedded ${name} leaves its events to the shop` },
     queue_missing: { title: `A queue of the ${name} is missing` },
-    slowed_down: { title: `The ${name} has slowed down after failures`, to: '/ops/queues', act: 'Open queues' },
+    slowed_down: { title: `The ${name} has slowed down after failures`, ...queues },
     slow_handler: { title: `A handler of the ${name} is slow` },
     handler_timeout: { title: `A handler of the ${name} timed out` },
     service_unknown: { title: `The ${name} is not in its database` },
@@ -165,28 +87,8 @@ const fromApi = ({ service, code, severity, message, orderId }: SystemProblem, {
   return {
     isUrgent: severity === 'error',
     title: `The ${name} needs attention`,
-    text: message,
+    text: message.charAt(0).toUpperCase() + message.slice(1),
     ...known[code],
     ...(orderId !== undefined && { to: isShop ? `/orders/${orderId}` : journeyAddress(orderId), act: 'Open order' }),
   };
-};
-
-const notUrgent = (title: string, text: string, page: 'queues' | 'timers' | 'projections' | 'dead-letters'): Problem => ({
-  isUrgent: false,
-  title,
-  text,
-  to: `/ops/${page}`,
-  act: `Open ${page.replace('-', ' ')}`,
-});
-
-const urgent = (...problem: Parameters<typeof notUrgent>): Problem => ({ ...notUrgent(...problem), isUrgent: true });
-
-const deadLetters = (queues: readonly QueueResponse[]): readonly Problem[] => {
-  const letters = queues.filter(({ role, ready }) => role === 'dead letters' && ready > 0);
-  const count = letters.reduce((sum, { ready }) => sum + ready, 0);
-  if (count === 0) return [];
-  const services = namedServices(...new Set(letters.map(({ service }) => service)));
-  const them = count === 1 ? 'it' : 'them';
-  const text = `The ${services} could not handle ${them}. Find the cause, then redrive ${them}.`;
-  return [notUrgent(counted(count, 'dead letter'), text, 'dead-letters')];
 };

@@ -6,7 +6,6 @@ import { queuesQuery, relaysQuery } from '../../api/operations.js';
 import { PageHeader, Panel } from '../../components/page.js';
 import { StatusBadge } from '../../components/values.js';
 import type { Badge } from '../../format/words.js';
-import { isLate, isUnknown } from './problems.js';
 import { Loaded, TextLink } from './parts.js';
 import { RefusedEvents } from './refused-events.js';
 import { duration, numeral, serviceTitle } from './words.js';
@@ -49,8 +48,9 @@ interface QueuesProps {
 const isUncounted = (consumer: string, queues: readonly QueueResponse[]): boolean =>
   queues.some(({ service, unknown }) => service === consumer && unknown);
 
+/** Without its database, a consumer that is paused, busy or not in use looks as if it had stopped. */
 const noConsumerBadge = (consumer: string, { queues, unavailable }: QueuesProps): Badge =>
-  isUnknown(consumer, unavailable) || isUncounted(consumer, queues)
+  unavailable.includes(consumer.split('.')[0] ?? consumer) || isUncounted(consumer, queues)
     ? { text: 'Unknown', tone: 'waiting' }
     : { text: 'None', tone: 'bad' };
 
@@ -134,9 +134,8 @@ const Relays = ({ relays }: { readonly relays: readonly RelayResponse[] }) => (
   </Table>
 );
 
-const relayBadge = (relay: RelayResponse): Badge => {
-  const { leading, pending, lagSeconds } = relay;
-  if (isLate(relay)) return { text: `${duration(lagSeconds * 1_000)} late`, tone: 'bad' };
+const relayBadge = ({ leading, pending, lagSeconds, late }: RelayResponse): Badge => {
+  if (late) return { text: `${duration(lagSeconds * 1_000)} late`, tone: 'bad' };
   if (!leading) return { text: 'Not running', tone: 'waiting' };
   return pending > 0 ? { text: 'Publishing', tone: 'active' } : { text: 'Up to date', tone: 'good' };
 };

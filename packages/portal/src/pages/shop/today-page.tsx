@@ -6,6 +6,7 @@ import { type ReactNode, useState } from 'react';
 import { Link } from 'react-router';
 import { casesQuery, orderExportAddress } from '../../api/books.js';
 import { partlySentQuery } from '../../api/fulfilment.js';
+import { statusQuery } from '../../api/operations.js';
 import { heldOrdersQuery, openReturnsQuery, toSendQuery } from '../../api/shop.js';
 import { PageHeader, Panel } from '../../components/page.js';
 import { Money, RelativeTime } from '../../components/values.js';
@@ -15,8 +16,7 @@ import { manualRefund } from '../../format/payments.js';
 import { piecesText } from '../../format/pieces.js';
 import { awaitsOnlyApprovals, sentence } from '../../format/words.js';
 import { Loaded, Notice, TextLink } from '../ops/parts.js';
-import { problemsOf } from '../ops/problems.js';
-import { useSystemState } from '../ops/system-state.js';
+import { describeProblems } from '../ops/problems.js';
 import { EmptyShopNotice, FailureHint } from './demo-hint.js';
 import { closableCaseTitle } from './dispute-case.js';
 import { OrderLink } from './order-link.js';
@@ -62,9 +62,9 @@ export const TodayPage = (): ReactNode => {
 
 /** An order can be stuck, for example in a dead letter, while every count on this page is 0. */
 const SystemNotice = (): ReactNode => {
-  const { state, queues } = useSystemState({ refetchInterval: 30_000 });
-  const titles = problemsOf(state).map(({ title }) => title);
-  if (queues.error) titles.push('The queues could not be checked');
+  const { data, error } = useQuery({ ...statusQuery, refetchInterval: 30_000 });
+  const titles = describeProblems(data?.problems ?? [], true).map(({ title }) => title);
+  if (error) titles.push('Its state could not be checked');
   if (titles.length === 0) return null;
   return (
     <Notice color="yellow" role="status" mb="md">
