@@ -9,6 +9,7 @@ import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { eraseIn } from '../src/shop/erasure-sql.js';
 import { orderProblems } from '../src/shop/order-problems.js';
+import { operationsOptions } from '../src/shop/service.js';
 import { shopApplication } from '../src/shop/shop.js';
 
 describe('Approvals, for an operator', () => {
@@ -75,6 +76,13 @@ describe('Approvals, for an operator', () => {
     // This list waits until the keys of all orders are written, so the problems now come from the keys.
     await shop.get(orderModule, ReadOrders).list({ onHold: true });
     expect(await orderProblems(orders)).to.deep.equal(problems);
+  });
+
+  it('are listed beside a warning for each setting of the shop that is not set in production', async () => {
+    const { warnings } = operationsOptions({ NODE_ENV: 'production', FULFILMENT: 'manual' });
+    const problems = await shopApplication([], { warnings, allowedRoles: [] }).problemsOf(orders);
+    const messages = problems.filter(({ severity }) => severity === 'warning').map(({ message }) => message);
+    expect(messages.map((message) => /[A-Z_]{5,}/.exec(message)?.[0])).to.deep.equal(['ORDER_PLACEMENT', 'CARD_ENTRY']);
   });
 
   it('can be corrected in a dead letter, but not given to another service', () => {

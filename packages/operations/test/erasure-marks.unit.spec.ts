@@ -6,7 +6,6 @@ import {
   notPersonal,
   operations,
   personal,
-  personalFields,
 } from '@ordermill/contracts';
 import { orderModule } from '@ordermill/order-core';
 import { paymentModule } from '@ordermill/payment-core';
@@ -66,8 +65,12 @@ describe('The marks of personal data', () => {
   });
 
   it('cover the names that 0.4.0 erased in any data, also for the archive, which knows no internal events', () => {
-    // oxlint-disable-next-line typescript/no-deprecated -- It is the list of 0.4.0.
-    const { texts, objects } = personalFields;
+    const texts = {
+      'description|name|email|phone|company|note|returnUrl|trackingNumber|trackingUrl': 'erased',
+      brand: 'unknown',
+      lastFour: '',
+    };
+    const objects = 'customer|shippingAddress|metadata|shipment';
     const released = [
       ...Object.entries(texts).flatMap(([names, erasedAs]) =>
         names.split('|').map((name) => ({ name, holds: 'text', erasedAs })),

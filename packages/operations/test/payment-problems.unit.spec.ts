@@ -14,7 +14,6 @@ const messagesOf = async (
   const common = { orderId: '01a1fcaa-8b52-7417-a60b-52b7150fb667', amount: '20.00', currency: 'EUR', reason: null, dueBy: null };
   const database = {
     service: 'payment',
-    columnsOf: async () => ['disputes'],
     query: async ({ text }: { readonly text: string }) => {
       if (text.includes('unknown_payments')) return unknown;
       if (text.includes('status = 400')) return hasRefusedPage ? [{}] : [];

@@ -40,7 +40,6 @@ const PortalPages = () => (
         <Route path="/profile" element={<ProfilePage />} />
         <Route path="/shop/*" element={<Shop />} />
         <Route element={<ForAdmins />}>
-          <Route path="/ops/orders" element={<MovedToShop />} />
           <Route path="/ops/*" element={<OpsPages />} />
         </Route>
         <Route path="*" element={<NotFoundPage />} />
@@ -63,8 +62,6 @@ const ForBuyers = () => (useUser().role === 'warehouse' ? <Home /> : <Outlet />)
 const Shop = () => (useUser().role === null ? <AdminsOnlyPage /> : <ShopPages />);
 
 const ForAdmins = () => (useUser().role === 'admin' ? <Outlet /> : <AdminsOnlyPage />);
-
-const MovedToShop = () => <Navigate replace to={{ pathname: '/shop/orders', search: useLocation().search }} />;
 
 /** Shows errors that no page handles, such as a session that cannot be loaded. */
 class ErrorBoundary extends Component<{ readonly children: ReactNode }, { readonly error?: Error }> {

@@ -13,7 +13,6 @@ import {
 import { DomainError } from '@ordermill/kernel';
 import type { Application } from '../application.js';
 import type { AuditRow } from '../database/audit-log.js';
-import { withoutTable } from '../database/errors.js';
 import type { ServiceDatabase } from '../database/service-database.js';
 import { findByName } from '../database/services.js';
 import { serviceOf } from '../dead-letters/dead-letters.js';
@@ -21,10 +20,7 @@ import { cancelStoredJob, isTracked, readJobs } from './jobs.js';
 import { findTimer, hasFailed } from './timers.js';
 
 export const readSchedules = async (database: ServiceDatabase): Promise<readonly ScheduleResponse[]> => {
-  const [schedules, pauses] = await Promise.all([
-    listSchedules(database, database.service).catch(withoutTable),
-    database.pauses(),
-  ]);
+  const [schedules, pauses] = await Promise.all([listSchedules(database, database.service), database.pauses()]);
   return schedules.map(({ service, consumer, name, pattern, timeZone, state, nextRun, lastRun, error, lastError }) => ({
     service,
     consumer,
@@ -49,13 +45,9 @@ export class Controls {
     private readonly application: Application,
   ) {}
 
-  /** A consumer that is down can be paused too. Throws `consumer_not_running` where the pause would have no effect. */
+  /** A consumer that is down can be paused too. */
   async pause(name: string, forMs: number | undefined, actor: string): Promise<void> {
     const { database, consumer } = await this.findConsumer(name);
-    const [{ leading }, instances] = await Promise.all([database.relay(), database.instances()]);
-    // An instance of 0.1.0 holds the lease of the relay, but does not register itself, and ignores pauses.
-    const runsFirstRelease = leading && instances.length === 0;
-    if (!(await database.hasJobs()) || runsFirstRelease) throw earlierRelease(database, 'pause');
     const target = forMs === undefined ? consumer : `${consumer} for ${formatDuration(forMs)}`;
     await changeAndRecord(database, { actor, action: 'pause', target }, async (tx) => {
       await pauseConsumer(tx, consumer, { forMs });
@@ -66,8 +58,7 @@ export class Controls {
   /** Changes nothing when the consumer is not paused. */
   async resume(name: string, actor: string): Promise<void> {
     const { database, consumer } = await this.findConsumer(name);
-    if (await database.hasJobs())
-      await changeAndRecord(database, { actor, action: 'resume', target: consumer }, (tx) => resumeConsumer(tx, consumer));
+    await changeAndRecord(database, { actor, action: 'resume', target: consumer }, (tx) => resumeConsumer(tx, consumer));
   }
 
   async runSchedule(given: string, name: string, actor: string): Promise<void> {
@@ -90,7 +81,6 @@ export class Controls {
     const consumer = timer?.consumer ?? timer?.service;
     const notFound = new DomainError('not-found', 'timer_not_found', `${given} has no timer with this key. It may have fired.`);
     if (!database || !timer || consumer?.toLowerCase() !== given.toLowerCase()) throw notFound;
-    if (!(await database.hasJobs())) throw earlierRelease(database, 'have its timers changed here');
     if (action === 'cancel-timer' && isOfSaga(consumer, key))
       throw timerProtected('Without this timer, a saga might never end. Fail the saga instead.');
     const { service } = database;
@@ -137,10 +127,7 @@ export class Controls {
       const detail = `The console has no service ${serviceOf(name)}. Name a consumer as SERVICE or SERVICE.NAME. Services: ${services}.`;
       throw new DomainError('not-found', 'consumer_not_found', detail);
     }
-    const known = [
-      ...(await database.consumerNames()),
-      ...(await listKnownConsumers(database, database.service).catch(withoutTable)),
-    ];
+    const known = [...(await database.consumerNames()), ...(await listKnownConsumers(database, database.service))];
     const names = [...new Set(known)];
     const consumer = findByName(names, name, String);
     if (consumer !== undefined) return { database, consumer };
@@ -187,13 +174,6 @@ const expectHarmless = async (tx: Queryable, action: Entry['action'], service: s
 };
 
 const timerProtected = (message: string): DomainError => new DomainError('conflict', 'timer_protected', message);
-
-export const earlierRelease = ({ service }: ServiceDatabase, what: string): DomainError =>
-  new DomainError(
-    'conflict',
-    'consumer_not_running',
-    `${service} runs an earlier release, which cannot ${what}. Update it first.`,
-  );
 
 /** Uses the largest unit that leaves no fraction, such as `90 min` or `2 h`. */
 const formatDuration = (ms: number): string => {

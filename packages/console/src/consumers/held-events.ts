@@ -7,7 +7,6 @@ import {
   withoutRootCause,
 } from '@ordermill/eventing/internal';
 import { DomainError } from '@ordermill/kernel';
-import { withoutTable } from '../database/errors.js';
 import type { ServiceDatabase } from '../database/service-database.js';
 import { type DeadLetter, uuidOf } from '../dead-letters/dead-letters.js';
 
@@ -55,7 +54,7 @@ export const findHeldLetter = async (
   consumer: string,
   id: string,
 ): Promise<DeadLetter | undefined> => {
-  const [row] = await database.queryOptional<Omit<DeadLetter, 'id' | 'service' | 'reason' | 'stack' | 'failedAt'>>({
+  const [row] = await database.query<Omit<DeadLetter, 'id' | 'service' | 'reason' | 'stack' | 'failedAt'>>({
     text: `select body, type, subject, event_id as "eventId", error, rounds as tries, coalesce(first_failed_at, now()) as "firstFailedAt"
            from eventing.held_subjects join eventing.held_events on subject_id = id and position = head
            where consumer = $1 and letter_id = $2 and error is not null`,
@@ -72,7 +71,7 @@ export const findHoldingLetters = async (
   consumer: string,
   letters: readonly DeadLetter[],
 ): Promise<readonly string[]> => {
-  const rows = await database.queryOptional<{ id: string }>({
+  const rows = await database.query<{ id: string }>({
     text: 'select letter_id as id from eventing.held_subjects where consumer = $1 and letter_id = any($2) and error is not null',
     values: [consumer, letters.map(uuidOf)],
   });
@@ -86,7 +85,7 @@ type RefusedEvent = Omit<Awaited<ReturnType<typeof listRefusedEvents>>[number], 
 
 export const readRefusedEvents = async (database: ServiceDatabase, limit = 1_000_000): Promise<readonly RefusedEvent[]> => {
   const { service } = database;
-  const events = await listRefusedEvents(database, service, limit).catch(withoutTable);
+  const events = await listRefusedEvents(database, service, limit);
   return events.map(({ id, nextAttemptAt: _next, ...event }) => ({ service, eventId: id, ...event }));
 };
 

@@ -4,19 +4,19 @@ import type { ServiceDatabase } from '../database/service-database.js';
 
 type Group = Omit<JobList['groups'][number], 'group'> & { readonly group: string | null };
 
-/** Whether the consumer had `trackJobs` at its last start. Schemas before version 6 do not have the column. */
+/** Whether the consumer had `trackJobs` at its last start. */
 export const isTracked = async (database: ServiceDatabase, consumer: string): Promise<boolean> => {
-  const text = `select from eventing.consumers where consumer = $1 and (to_jsonb(consumers) ->> 'results_ms')::float8 > 0`;
-  return (await database.queryOptional({ text, values: [consumer] })).length > 0;
+  const text = 'select from eventing.consumers where consumer = $1 and results_ms > 0';
+  return (await database.query({ text, values: [consumer] })).length > 0;
 };
 
 /**
  * SQL: the waiting and running events of the consumer $1, from its queue and from the subjects that it holds in order. An event that holds its
- * subject as a dead letter is left out. `hasGroups` is false for an earlier schema, whose jobs have no source, group or priority.
+ * subject as a dead letter is left out.
  */
-const jobsOf = (hasGroups: boolean): string => `(
+const jobs = `(
   select event_id, type, subject, error, due, 0 as position_in_subject, coalesce(claimed_until > now(), false) as is_running,
-    ${hasGroups ? `coalesce(source, '/' || service) as source, group_key, priority` : `'/' || service as source, null as group_key, null::smallint as priority`}
+    coalesce(source, '/' || service) as source, group_key, priority
   from eventing.jobs where consumer = $1 and key is null
   union all
   select event_id, type, subject, case when position = head then error end as error, due, position as position_in_subject,
@@ -29,9 +29,7 @@ const order = 'order by is_running desc, priority desc nulls last, due, position
 
 /** Reads the consumer's whole backlog twice, because the largest groups cannot be found from a part of it. */
 export const readJobs = async (database: ServiceDatabase, consumer: string, { search, limit }: JobsQuery): Promise<JobList> => {
-  const [columns, tracked] = await Promise.all([database.columnsOf('eventing.jobs'), isTracked(database, consumer)]);
-  if (columns.length === 0) return { tracked, running: 0, waiting: 0, groups: [], data: [] };
-  const jobs = jobsOf(columns.includes('group_key'));
+  const tracked = await isTracked(database, consumer);
   const isCancelled = `exists (select from eventing.job_results
     where event_id = first.event_id and source = first.source and consumer = $1 and state = 'cancelled')`;
   return database.transaction(async (tx) => {

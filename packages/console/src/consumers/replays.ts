@@ -1,8 +1,8 @@
 import type { ConsumerReplay, ConsumerReplayBody } from '@ordermill/contracts/library';
-import { InvalidValue } from '@ordermill/eventing';
 import {
   cancelReplay,
   findReplay,
+  InvalidOption,
   listReplays,
   planReplay,
   type Queryable,
@@ -10,17 +10,14 @@ import {
   storeReplay,
 } from '@ordermill/eventing/internal';
 import { DomainError, invalidField } from '@ordermill/kernel';
-import { undefinedWithoutTable, withoutTable } from '../database/errors.js';
 import type { ServiceDatabase } from '../database/service-database.js';
 import { databasesOf, findByName, noAnswerFrom, readAll } from '../database/services.js';
 import { serviceOf } from '../dead-letters/dead-letters.js';
-import { parseInvalidOption } from '../status/library-messages.js';
-import { earlierRelease } from './controls.js';
 
 const maxListed = 20;
 
 export const readReplays = async (database: ServiceDatabase): Promise<readonly ConsumerReplay[]> =>
-  (await listReplays(database, database.service, maxListed).catch(withoutTable)).map(responseOf);
+  (await listReplays(database, database.service, maxListed)).map(responseOf);
 
 /** Stores and stops replays to one consumer. The instances of the service send them. A change and its entry in the audit log commit together. */
 export class Replays {
@@ -30,9 +27,8 @@ export class Replays {
     const database = databasesOf(this.databases, name)[0] as ServiceDatabase;
     const { service } = database;
     const target = findByName(this.databases, serviceOf(to), (each) => each.service);
-    if (!(await hasReplays(database))) throw earlierRelease(database, 'replay');
     // The plan checks the consumer and its inbox, so it reads the consumer's own database if the console has it.
-    const consumers = target && (await hasReplays(target)) ? target : database;
+    const consumers = target ?? database;
     const options = { to, since: new Date(since), types, force };
     const plan = await planReplay(database, { service, consumers }, options).catch(throwAsInvalidField);
     return database.transaction(async (tx) => {
@@ -59,7 +55,7 @@ export class Replays {
 
   private async locate(id: string): Promise<{ readonly database: ServiceDatabase; readonly replay: Replay }> {
     const { results, unavailable } = await readAll(this.databases, async (database) => {
-      const replay = await findReplay(database, id).catch(undefinedWithoutTable);
+      const replay = await findReplay(database, id);
       return replay?.service === database.service ? [{ database, replay }] : [];
     });
     const [found] = results.flat();
@@ -68,9 +64,6 @@ export class Replays {
     throw noAnswerFrom(unavailable);
   }
 }
-
-const hasReplays = async (database: ServiceDatabase): Promise<boolean> =>
-  (await database.columnsOf('eventing.replays')).length > 0;
 
 const responseOf = ({ position: _position, last: _last, ...replay }: Replay): ConsumerReplay => replay;
 
@@ -86,6 +79,5 @@ const recordAction = async (
 };
 
 const throwAsInvalidField = (error: unknown): never => {
-  const invalid = error instanceof InvalidValue ? parseInvalidOption(error) : undefined;
-  throw invalid ? invalidField(invalid.option, invalid.reason) : error;
+  throw error instanceof InvalidOption ? invalidField(error.option, error.reason) : error;
 };

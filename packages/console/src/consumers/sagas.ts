@@ -2,14 +2,13 @@ import type { Page, SagaCount, SagaResponse, SagaSummary } from '@ordermill/cont
 import { InvalidValue } from '@ordermill/eventing';
 import { countSagas, listSagas, readSaga, requestSagaFailure } from '@ordermill/eventing/internal';
 import { DomainError, invalidField } from '@ordermill/kernel';
-import { undefinedWithoutTable, withoutTable } from '../database/errors.js';
 import type { ServiceDatabase } from '../database/service-database.js';
 import { findByName } from '../database/services.js';
 import { serviceOf } from '../dead-letters/dead-letters.js';
 import { changeAndRecord } from './controls.js';
 
 export const readSagaCounts = (database: ServiceDatabase): Promise<readonly SagaCount[]> =>
-  countSagas(database, database.service).catch(withoutTable);
+  countSagas(database, database.service);
 
 interface Filter {
   readonly step?: string | undefined;
@@ -18,7 +17,7 @@ interface Filter {
   readonly cursor?: string | undefined;
 }
 
-/** Reads sagas, and asks their service to fail one. A schema before version 5 has none. */
+/** Reads sagas, and asks their service to fail one. */
 export class Sagas {
   constructor(private readonly databases: readonly ServiceDatabase[]) {}
 
@@ -28,7 +27,7 @@ export class Sagas {
     return listSagas(database, { ...filter, consumer, onlyRunning: filter.step === undefined }).catch((error: unknown) => {
       // The API has checked the rest of the filter.
       if (error instanceof InvalidValue) throw invalidField('cursor', 'must be the nextCursor of a page of this list');
-      return { data: withoutTable(error), nextCursor: null };
+      throw error;
     });
   }
 
@@ -68,7 +67,7 @@ export class Sagas {
 }
 
 const findSaga = async (database: ServiceDatabase, consumer: string, subject: string): Promise<SagaResponse> => {
-  const saga = await readSaga(database, consumer, subject).catch(undefinedWithoutTable);
+  const saga = await readSaga(database, consumer, subject);
   if (!saga) throw notFound(`${consumer} has no saga with this subject. Subjects are case-sensitive, and ended sagas expire.`);
   const { extensions: _extensions, history, waiting, undo, ...fields } = saga;
   return { ...fields, history: [...history], waiting: [...waiting], undo: [...undo] };

@@ -31,17 +31,14 @@ const plainColumns = `service as consumer, ${common}, null::json as cron`;
 const namedColumns = `consumer, ${common}, case when strpos(envelope, '"repeat":{') > 0 then envelope::json #> '{envelope,repeat}' end as cron`;
 
 /** SQL: the timers of the service $1. */
-const timersIn = async (database: ServiceDatabase): Promise<string> => {
-  const named = `union all select ${namedColumns} from eventing.jobs where key is not null and service = $1`;
-  return `(select ${plainColumns} from eventing.timers where service = $1 ${(await database.hasJobs()) ? named : ''}) timer`;
-};
+const allTimers = `(select ${plainColumns} from eventing.timers where service = $1
+  union all select ${namedColumns} from eventing.jobs where key is not null and service = $1) timer`;
 
 /**
  * SQL: the timers of the service $1 that meet a condition and can be on a page of $2 timers. No index has the order of a page, so `page_end`
  * first uses the index on `due` to find when the page ends. Only the timers that are due by then need to be sorted.
  */
-const firstTimersIn = async (database: ServiceDatabase, condition: string): Promise<string> => {
-  const hasJobs = await database.hasJobs();
+const firstTimers = (condition: string): string => {
   const plain = `select ${plainColumns} from eventing.timers where service = $1 and ${condition}`;
   const named = `select ${namedColumns} from eventing.jobs where key is not null and consumer = name and ${condition}`;
   const firstPlain = firstRows(`${plain} order by due`, '$2::integer');
@@ -49,8 +46,8 @@ const firstTimersIn = async (database: ServiceDatabase, condition: string): Prom
   const untilPageEnd = 'and due <= (table page_end) offset 0';
   return `(with page_end as (
              select case when count(*) = $2 and max(due) < '9999-12-31' then max(due) + interval '1 millisecond' else 'infinity' end
-             from (select due from ((${firstPlain}) ${hasJobs ? unionForEachConsumer(firstNamed) : ''}) timer order by due limit $2) first)
-           select * from ((${plain} ${untilPageEnd}) ${hasJobs ? unionForEachConsumer(`${named} ${untilPageEnd}`) : ''}) timer) timer`;
+             from (select due from ((${firstPlain}) ${unionForEachConsumer(firstNamed)}) timer order by due limit $2) first)
+           select * from ((${plain} ${untilPageEnd}) ${unionForEachConsumer(`${named} ${untilPageEnd}`)}) timer) timer`;
 };
 
 /** SQL: adds the rows of a query that runs once for each consumer of the service $1. The query can refer to the consumer as `name`. */
@@ -77,9 +74,7 @@ export const readTimers = async (
 ): Promise<Timer[]> => {
   const isAfter = after ? `due >= $3 and (${due}, ${nameColumn}) > ($3, $4)` : `due >= '-infinity'`;
   // Few timers fail, so following the index would read the whole table in a slower way.
-  const timers = failing
-    ? `${await timersIn(database)} where ${hasFailed} and ${isAfter}`
-    : await firstTimersIn(database, isAfter);
+  const timers = failing ? `${allTimers} where ${hasFailed} and ${isAfter}` : firstTimers(isAfter);
   const rows = await database.query<TimerRow>({
     text: `select ${columns} from ${timers} order by ${due}, ${nameColumn} limit $2`,
     values: [database.service, limit, ...(after ? [after.time, after.key] : [])],
@@ -95,7 +90,7 @@ export const findTimer = async (database: ServiceDatabase, key: string): Promise
 
 const readWhere = async (database: ServiceDatabase, column: 'subject' | 'key', values: readonly string[]): Promise<Timer[]> => {
   const rows = await database.query<TimerRow>({
-    text: `select ${columns} from ${await timersIn(database)} where ${column} = any($2) order by ${due}, key collate "C" limit 100`,
+    text: `select ${columns} from ${allTimers} where ${column} = any($2) order by ${due}, key collate "C" limit 100`,
     values: [database.service, values],
   });
   return rows.map(toTimer);
@@ -106,15 +101,15 @@ export const readTimerTotals = async (database: ServiceDatabase): Promise<Dated<
   const [row] = await database.query<Omit<Dated<TimerTotals, 'nextDue'>, 'service'>>({
     text: `select count(*)::int as waiting, count(*) filter (where due < now())::int as overdue,
              count(*) filter (where ${hasFailed})::int as failing, min(due) filter (where isfinite(due)) as "nextDue"
-           from ${await timersIn(database)}`,
+           from ${allTimers}`,
     values: [service],
   });
   return { waiting: 0, overdue: 0, failing: 0, nextDue: null, ...row, service };
 };
 
-/** The last 100. Instances of version 0.1.0 record none. */
+/** The last 100. */
 export const readFiredTimers = async (database: ServiceDatabase, subjects: readonly string[]): Promise<FiredTimer[]> => {
-  const rows = await database.queryOptional<Row<FiredTimer>>({
+  const rows = await database.query<Row<FiredTimer>>({
     // Ids grow with time.
     text: `select $1::text as service, consumer, key, type, subject, fired_at as "firedAt" from unnest($2::text[]) wanted, lateral (
              select * from eventing.fired_timers where subject = wanted and split_part(consumer, '.', 1) = $1 order by id desc limit 100) fired

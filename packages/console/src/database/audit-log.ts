@@ -11,7 +11,7 @@ export type AuditRow = Dated<AuditEntry, 'at'>;
 //
 //   shipping.labels.UUID    an action on this dead letter
 //   shipping.               an action on a refused event, which has no dead letter
-//   shipping:TARGET         an action on a consumer, schedule or timer; earlier releases do not list these
+//   shipping:TARGET         an action on a consumer, schedule or timer
 const ofItsLetters = `starts_with(letter_id, $1 || '.')`;
 const ofItsControls = `starts_with(letter_id, $1 || ':')`;
 const auditColumns = `id, $1::text as service, at, actor, action, event_id as "eventId", event_type as "eventType",
@@ -25,7 +25,7 @@ const toAuditRow = ({ target, ...row }: AuditColumns): AuditRow => ({ ...row, ..
 export const readAudit = async (database: Tables, limit: number, after: Cursor | undefined): Promise<AuditRow[]> => {
   // An entry without a `letter_id` names no service. In a shared database, it belongs to the archive.
   const ownsUnnamed = database.service === archiveService || !(await database.isShared());
-  const rows = await database.queryOptional<AuditColumns>({
+  const rows = await database.query<AuditColumns>({
     text: `select ${auditColumns} from eventing.operations
              where (($3 and letter_id is null) or ${ofItsLetters} or ${ofItsControls}) ${after ? 'and (at, id) < ($4, $5::uuid)' : ''}
              order by at desc, id desc limit $2`,
@@ -36,7 +36,7 @@ export const readAudit = async (database: Tables, limit: number, after: Cursor |
 
 /** Actions of operators on these events and their dead letters, oldest first. */
 export const readAuditOf = async (database: Tables, eventIds: readonly string[]): Promise<AuditRow[]> => {
-  const rows = await database.queryOptional<AuditColumns>({
+  const rows = await database.query<AuditColumns>({
     text: `select ${auditColumns} from eventing.operations
              where event_id = any($2) and (${ofItsLetters} or (${ofItsControls} and action = 'accept-loss')) order by at, id`,
     values: [database.service, eventIds],

@@ -1,5 +1,5 @@
 // What the errors of PostgreSQL mean for the console.
-import { translateError, unreachable } from '@ordermill/eventing/internal';
+import { adviseCommand, minSchemaVersion, translateError, unreachable } from '@ordermill/eventing/internal';
 import { DomainError, isError } from '@ordermill/kernel';
 import pg from 'pg';
 
@@ -29,13 +29,23 @@ export const withoutTable = (error: unknown): never[] => {
   throw error;
 };
 
-/** As `withoutTable`, for a read of one row. */
-export const undefinedWithoutTable = (error: unknown): undefined => {
-  withoutTable(error);
-  return undefined;
+/** For `catch`: returns no rows when the role has no right to use a table. */
+export const withoutAccess = (error: unknown): never[] => {
+  if (lacksRight(error)) return [];
+  throw error;
 };
 
-/** As `withoutTable`, but also when the role has no right to use the table. */
-export const withoutAccess = (error: unknown): never[] => (lacksRight(error) ? [] : withoutTable(error));
-
 export const lacksRight = (error: unknown): boolean => isError(error) && codeOf(error.cause) === missingRight;
+
+/** The schema `eventing` is too old for the console, or has the version 0 because it does not exist. */
+export class OutdatedSchema extends DomainError {
+  constructor(service: string, version: number) {
+    const found = version === 0 ? 'has no schema eventing' : `has version ${version} of the schema eventing`;
+    const advice = `Check its URL, and then start the current release of the service, or run: ${adviseCommand('migrate')}`;
+    super(
+      'unavailable',
+      'store_unavailable',
+      `The database of ${service} ${found}, but version ${minSchemaVersion} is needed. ${advice}`,
+    );
+  }
+}

@@ -1,10 +1,18 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ProjectionResponse, RelayResponse } from '@ordermill/contracts/library';
-import { listPauses, type Queryable, readInstances, readRelayStatus, type Statement } from '@ordermill/eventing/internal';
+import { listPauses, minSchemaVersion, type Queryable, readInstances, readRelayStatus, readSchemaVersion, type Statement } from '@ordermill/eventing/internal';
+import type pg from 'pg';
 import type { Cursor } from '../http/paging.js';
 import { type AuditRow, readAudit, readAuditOf, recordActions } from './audit-log.js';
 import { ConnectionPool } from './connection-pool.js';
-import { codeOf, missingTable, throwExplained, throwUnreachable, withoutTable } from './errors.js';
+import {
+  codeOf,
+  missingTable,
+  OutdatedSchema,
+  throwExplained,
+  throwUnreachable,
+  withoutTable,
+} from './errors.js';
 import { cancelRebuild, readProjections, readRunningRebuilds, requestRebuild } from './projections.js';
 import { archiveService, isOfService } from './tables.js';
 
@@ -22,15 +30,17 @@ export interface KnownConsumer {
 /** If the connection falls silent, PostgreSQL ends the transaction, because a service may be waiting for its locks. */
 const begin = `begin isolation level read committed; set local lock_timeout = '5s'; set local idle_in_transaction_session_timeout = '30s'`;
 
+/** An event is usually published within 50 ms. */
 const lateSeconds = 10;
 const observedSeconds = 3;
 
 /**
  * Reads and changes the schema `eventing` of one service, while the service runs or not. Rejects with a DomainError `store_unavailable` when
- * the database cannot be reached or read.
+ * the database cannot be reached or read, or when its schema must be migrated first.
  */
 export class ServiceDatabase implements Queryable {
   private readonly pool: ConnectionPool;
+  private isSchemaChecked = false;
   private lastConsumers: readonly KnownConsumer[] = [];
   /** The result of `handledMessages`, unless reading it has failed. */
   private handled: Promise<string> | undefined;
@@ -64,13 +74,15 @@ export class ServiceDatabase implements Queryable {
   }
 
   async query<Row extends object>({ text, values = [] }: Omit<Statement, 'values'> & { readonly values?: readonly unknown[] }) {
-    const client = await this.pool.connect().catch(throwUnreachable);
+    const client = await this.connect();
     let isBroken = false;
     try {
       return (await client.query<Row>(text, [...values])).rows;
     } catch (error) {
       // Optional tables are often missing, which is no reason to connect again.
       isBroken = codeOf(error) !== missingTable;
+      // An older backup may have been restored.
+      this.isSchemaChecked = false;
       return throwExplained(error);
     } finally {
       client.release(isBroken);
@@ -79,7 +91,7 @@ export class ServiceDatabase implements Queryable {
 
   /** `work` must use only the connection that it gets, because the pool may have no other, not even for another service. */
   async transaction<Result>(work: (tx: Pick<ServiceDatabase, 'query'>) => Promise<Result>): Promise<Result> {
-    const client = await this.pool.connect().catch(throwUnreachable);
+    const client = await this.connect();
     const query = async <Row extends object>({ text, values = [] }: Parameters<ServiceDatabase['query']>[0]): Promise<Row[]> =>
       (await client.query<Row>(text, [...values]).catch(throwExplained)).rows;
     let isOpen = true;
@@ -95,35 +107,24 @@ export class ServiceDatabase implements Queryable {
     }
   }
 
-  /** As `query`, but without rows if the table does not exist. Some services or versions do not have it. */
+  /** As `query`, but without rows if the table does not exist. Only event-sourced services have streams and rebuilds. */
   async queryOptional<Row extends object>(statement: Parameters<ServiceDatabase['query']>[0]): Promise<Row[]> {
     return this.query<Row>(statement).catch(withoutTable);
   }
 
-  /** The columns of a table; none if it does not exist. */
-  async columnsOf(table: string): Promise<readonly string[]> {
-    const text = 'select attname as name from pg_attribute where attrelid = to_regclass($1) and attnum > 0 and not attisdropped';
-    return (await this.query<{ name: string }>({ text, values: [table] })).map(({ name }) => name);
-  }
-
-  /** Whether the schema has version 4, with its queues, schedules and pauses. */
-  async hasJobs(): Promise<boolean> {
-    return (await this.columnsOf('eventing.jobs')).length > 0;
-  }
-
   /** Whether the database has the shared layout, in which it holds the streams of several event-sourced services. */
   async isShared(): Promise<boolean> {
-    return (await this.columnsOf('eventing.streams')).includes('service');
+    const text = `select from pg_attribute where attrelid = to_regclass('eventing.streams') and attname = 'service'`;
+    return (await this.query({ text })).length > 0;
   }
 
   /** The consumers that are paused now. */
   pauses(): ReturnType<typeof listPauses> {
-    return listPauses(this, this.service).catch(withoutTable);
+    return listPauses(this, this.service);
   }
 
-  /** Services before version 3 of the schema have recorded none. */
   async consumers(): Promise<readonly KnownConsumer[]> {
-    this.lastConsumers = await this.queryOptional({
+    this.lastConsumers = await this.query({
       text: `select consumer, namespace, patterns, delays, ordered, exchange from eventing.consumers
              where service = $1 order by consumer collate "C"`,
       values: [this.service],
@@ -151,17 +152,17 @@ export class ServiceDatabase implements Queryable {
     return [...new Set([this.service, ...[...known, ...withLetters].map(({ consumer }) => consumer)])];
   }
 
-  /** The running instances. Instances of 0.1.0 do not register themselves, so they are missing. */
+  /** The running instances. */
   async instances(): ReturnType<typeof readInstances> {
-    return (await readInstances(this).catch(withoutTable)).filter(({ service }) => service === this.service);
+    return (await readInstances(this)).filter(({ service }) => service === this.service);
   }
 
-  /** The consumers that must have queues on RabbitMQ, which an instance has 30 seconds to declare. Schemas before 6 lack `started_at`. */
+  /** The consumers that must have queues on RabbitMQ, which an instance has 30 seconds to declare. */
   async consumersOnBroker(): Promise<readonly string[]> {
-    const rows = await this.queryOptional<{ consumer: string }>({
+    const rows = await this.query<{ consumer: string }>({
       text: `select distinct key as consumer from eventing.instances, jsonb_each(consumers)
              where service = $1 and transport in ('rabbitmq', 'own') and value <> '[]' and seen_at > now() - interval '30 seconds'
-               and (to_jsonb(instances) ->> 'started_at')::timestamptz < now() - interval '30 seconds' order by key`,
+               and started_at < now() - interval '30 seconds' order by key`,
       values: [this.service],
     });
     return rows.map(({ consumer }) => consumer);
@@ -199,12 +200,13 @@ export class ServiceDatabase implements Queryable {
   /** As `relay`, but watches a late relay for a moment, to tell a backlog that moves from one that has stalled. */
   async observeRelay(): Promise<RelayResponse> {
     const before = await this.relay();
-    if (before.lagSeconds < lateSeconds || !before.leading) return before;
+    if (before.lagSeconds < lateSeconds) return before;
+    if (!before.leading) return { ...before, late: true };
     await sleep(observedSeconds * 1_000);
     const after = await this.relay();
     // If the oldest event were still the same, its age would have grown by the whole pause.
     const moving = after.pending < before.pending || after.lagSeconds < before.lagSeconds + observedSeconds * 0.95;
-    return { ...after, moving };
+    return { ...after, moving, late: !moving };
   }
 
   audit(limit: number, after: Cursor | undefined): Promise<AuditRow[]> {
@@ -233,5 +235,22 @@ export class ServiceDatabase implements Queryable {
 
   cancelRebuild(name: string): Promise<ProjectionResponse> {
     return cancelRebuild(this, name);
+  }
+
+  private async connect(): Promise<pg.PoolClient> {
+    const client = await this.pool.connect().catch(throwUnreachable);
+    if (this.isSchemaChecked) return client;
+    const version = await readSchemaVersion(async ({ text }) => (await client.query(text)).rows as never[]).catch(
+      (error: unknown) => {
+        client.release(true);
+        return throwExplained(error);
+      },
+    );
+    if (version < minSchemaVersion) {
+      client.release();
+      throw new OutdatedSchema(this.service, version);
+    }
+    this.isSchemaChecked = true;
+    return client;
   }
 }

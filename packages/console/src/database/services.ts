@@ -1,5 +1,6 @@
 import { messageOf, withDeadline } from '@ordermill/eventing/internal';
 import { DomainError, invalidField } from '@ordermill/kernel';
+import { OutdatedSchema } from './errors.js';
 import type { ServiceDatabase } from './service-database.js';
 
 /** The database of one service, or of all services. Throws `invalid_request` for an unknown service. */
@@ -51,8 +52,9 @@ export const readAll = async <Result>(
     else throw outcome.reason;
   });
   if (results.length > 0) return { results, unavailable };
-  const reason = messageOf(outcomes.find((outcome) => outcome.status === 'rejected')?.reason ?? 'none is configured');
-  throw new DomainError('unavailable', 'service_unavailable', `No database can be read: ${reason}.`);
+  const reason: unknown = outcomes.find((outcome) => outcome.status === 'rejected')?.reason ?? 'none is configured';
+  if (reason instanceof OutdatedSchema) throw new DomainError('unavailable', 'service_unavailable', reason.message);
+  throw new DomainError('unavailable', 'service_unavailable', `No database can be read: ${messageOf(reason)}.`);
 };
 
 /** One list from the databases of all services, or only from the `service` that the query names. */

@@ -1,5 +1,5 @@
-// A redrive deletes the dead letter, so the console keeps its error for the journey. Redrives and journeys also work without the table, which an
-// earlier schema lacks, and which a role may not have been granted after an update.
+// A redrive deletes the dead letter, so the console keeps its error for the journey. Redrives and journeys also work for a role that
+// has no right to use that table.
 import { errorTextOf, extensionsOf, withRootCause } from '@ordermill/eventing/internal';
 import type { AuditRow } from '../database/audit-log.js';
 import { withoutAccess } from '../database/errors.js';

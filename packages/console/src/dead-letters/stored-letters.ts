@@ -1,7 +1,6 @@
 import { moveLettersToJobs, type Queryable, retryHeldEvent, senderHeaders } from '@ordermill/eventing/internal';
 import { DomainError } from '@ordermill/kernel';
 import { findHoldingLetters } from '../consumers/held-events.js';
-import { withoutTable } from '../database/errors.js';
 import type { ServiceDatabase } from '../database/service-database.js';
 import {
   ChosenLetters,
@@ -100,28 +99,20 @@ export class TableDeadLetters extends StoredDeadLetters<ServiceDatabase> {
   }
 }
 
-/** Instances of 0.1.0 do not read eventing.jobs. */
 const expectRunning = async (database: ServiceDatabase, consumer: string): Promise<void> => {
   if ((await database.instances()).some(({ consumers }) => Object.hasOwn(consumers, consumer))) return;
-  const message = `No instance runs the consumer ${consumer}, or only instances of an earlier release. Its dead letters stay. Start or update the service, then try again.`;
+  const message = `No instance runs the consumer ${consumer}. Its dead letters stay. Start the service, then try again.`;
   throw new DomainError('conflict', 'consumer_not_running', message);
 };
 
-/**
- * Before version 4 of the schema, the table has no column `envelope`. PostgreSQL then finds that name in `missing`, where it is null, so one
- * statement serves all versions.
- */
 const readPage = (database: Queryable, consumer: string, after: string): Promise<readonly Row[]> =>
-  database
-    .query<Row>({
-      text: `select letter.* from (select null::text as envelope) missing, lateral (
-               select id::text as position, letter_id::text as id, body, type, subject, event_id as "eventId", reason, error, stack, tries,
-                 first_failed_at as "firstFailedAt", parked_at as "failedAt", envelope
-               from eventing.dead_letters where service = $1 and dead_letters.id > $2::text::bigint
-               order by dead_letters.id limit ${pageSize}) letter order by position::bigint`,
-      values: [consumer, after],
-    })
-    .catch(withoutTable);
+  database.query<Row>({
+    text: `select id::text as position, letter_id::text as id, body, type, subject, event_id as "eventId", reason, error, stack, tries,
+             first_failed_at as "firstFailedAt", parked_at as "failedAt", envelope
+           from eventing.dead_letters where service = $1 and dead_letters.id > $2::text::bigint
+           order by dead_letters.id limit ${pageSize}`,
+    values: [consumer, after],
+  });
 
 const deleteLetters = (database: Queryable, ids: readonly string[]): Promise<readonly { readonly id: string }[]> =>
   database.query({

@@ -111,17 +111,12 @@ export const readHandled = async (
  * Finds the events that an instance has claimed from a queue in PostgreSQL. Jobs have no index by event id, so this searches only where claimed
  * jobs can be: among the oldest jobs of each consumer, the jobs that a lane lists as running, and the first events of held subjects.
  */
-export const readRunning = async (
+export const readRunning = (
   database: ServiceDatabase,
   events: readonly Pick<StoredEvent, 'source' | 'id' | 'subject'>[],
 ): Promise<readonly Pick<Handled, 'consumer' | 'id'>[]> => {
-  const columns = await database.columnsOf('eventing.jobs');
-  if (!columns.includes('turn')) return [];
-  // Before version 7 of the schema, lanes list no jobs, but every job that they claim has a turn. The lanes with priority 10 hold timers.
-  const hasLanes = (await database.columnsOf('eventing.group_lanes')).length > 0;
-  const isRunningInLane = hasLanes
-    ? `id = any (array(select unnest(running) from eventing.group_lanes where consumer = consumers.consumer and priority < 10)::uuid[])`
-    : 'consumer = consumers.consumer and turn is not null';
+  // The lanes with priority 10 hold timers.
+  const isRunningInLane = `id = any (array(select unnest(running) from eventing.group_lanes where consumer = consumers.consumer and priority < 10)::uuid[])`;
   return database.query({
     text: `select consumer, event_id as id from eventing.consumers, lateral (
              (select event_id, claimed_until from eventing.jobs where consumer = consumers.consumer and key is null order by due, id limit 1000)

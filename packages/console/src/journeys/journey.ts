@@ -1,3 +1,4 @@
+import { uuidRegex } from '@ordermill/contracts/library';
 import { groupBy } from '@ordermill/eventing/internal';
 import { causalOrder, DomainError } from '@ordermill/kernel';
 import type { Application, Sources } from '../application.js';
@@ -43,7 +44,7 @@ async function* interpretName(given: string, { databases }: Sources, application
 
   // The name may be a short one, such as an order number, or may have been copied with spaces, dashes or a UUID in capitals.
   const clean = given.trim().replaceAll(/[\p{Pd}\u2212]/gu, '-');
-  const isUuid = /^[\da-f-]{36}$/i.test(clean);
+  const isUuid = uuidRegex.test(clean.toLowerCase());
   const subject = (await application.subjectOf(clean)) ?? (isUuid ? clean.toLowerCase() : clean);
   if (subject !== given) yield { subjects: [subject] };
 

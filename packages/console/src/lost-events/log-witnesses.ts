@@ -16,7 +16,7 @@ export interface PermanentLog {
  * events. And in the shared layout, the log and the inboxes are restored together, so they never disagree.
  */
 export const readPermanentLog = async (database: ServiceDatabase): Promise<PermanentLog | undefined> => {
-  const [row] = await database.queryOptional<{ startedAt: Date }>({
+  const [row] = await database.query<{ startedAt: Date }>({
     text: `select started_at as "startedAt" from eventing.consumers where consumer = $1 and ${isOwner('$1')}`,
     values: [database.service],
   });

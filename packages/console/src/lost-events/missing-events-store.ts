@@ -2,7 +2,6 @@ import { randomUUID } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { withoutAccess } from '../database/errors.js';
 import type { ServiceDatabase } from '../database/service-database.js';
-import { takeOverRecord } from './legacy.js';
 import { type Entry, type MissingEvents, nothingMissing } from './missing-events.js';
 
 export interface Loaded {
@@ -33,7 +32,7 @@ export class MissingEventsStore {
   async load(): Promise<Loaded> {
     const { known } = this;
     const [row] = await this.database
-      .query<{ revision: string; account: MissingEvents | null; letters: Entry[] | null }>({
+      .query<{ revision: string; account: StoredRecord | null; letters: Entry[] | null }>({
         text: `select revision, case when revision is distinct from $2::uuid then account end as account, (
                  select account from eventing.consumer_accounts
                  where consumer = $1 || ' dead letters' and main.revision is distinct from $2::uuid) as letters
@@ -45,7 +44,7 @@ export class MissingEventsStore {
     // If this store saved a record during the query, that record is newer than the row.
     const wasSavedMeanwhile = this.known !== known;
     if (revision !== known.revision && !wasSavedMeanwhile) {
-      const record = takeOverRecord(row?.account ?? nothingMissing);
+      const record = markUnrecordedRetries(row?.account ?? nothingMissing);
       this.known = { revision, account: { ...record, entries: [...(row?.letters ?? []), ...record.entries] } };
       this.storedLetters = row && JSON.stringify(row.letters ?? []);
     }
@@ -90,10 +89,19 @@ export class MissingEventsStore {
 export const mayWriteAccounts = async (database: ServiceDatabase): Promise<boolean> => {
   const rows = await database.query({
     text: `select 1 from unnest(array['select', 'insert', 'update']) privilege
-           having bool_and(has_table_privilege(to_regclass('eventing.consumer_accounts'), privilege))
+           having bool_and(has_table_privilege('eventing.consumer_accounts', privilege))
              and current_setting('transaction_read_only') = 'off'`,
   });
   return rows.length > 0;
 };
 
 const isLetter = ({ state }: Entry): boolean => state === 'dead letter';
+
+type StoredRecord = MissingEvents & { readonly samples?: unknown; readonly lists?: unknown };
+
+/**
+ * A record with `samples` or `lists` was stored by release 0.8.0, whose instances did not record their retries. Such retries may still wait
+ * in RabbitMQ, so the record is marked as having unrecorded retries until now.
+ */
+const markUnrecordedRetries = ({ samples, lists, ...record }: StoredRecord): MissingEvents =>
+  samples === undefined && lists === undefined ? record : { ...record, unrecordedUntil: 'now' };

@@ -1,9 +1,8 @@
 // The record of one consumer: how far the check has followed it, and the events up to there that its inbox lacks.
 import type { Checkpoint, LogMark } from '@ordermill/eventing/internal';
-import type { EarlierEntry, EarlierRecord } from './legacy.js';
 
 /** All times are in milliseconds since 1970, by the clock of the consumer's database. */
-export interface MissingEvents extends Partial<Progress>, EarlierRecord {
+export interface MissingEvents extends Partial<Progress> {
   /** How far each publisher's log has been compared with the inbox. */
   readonly cursors: Readonly<Record<string, Checkpoint>>;
   readonly entries: readonly Entry[];
@@ -58,7 +57,7 @@ export interface Bookmark {
 }
 
 /** An event is stored by its position, not by its id or subject, so a record has no personal data. */
-export interface Entry extends EarlierEntry {
+export interface Entry {
   readonly publisher: string;
   readonly position: string;
   /** The event's time. */
@@ -90,7 +89,6 @@ export const nothingMissing: MissingEvents = {
   cursors: {},
   entries: [],
   judgedAt: 0,
-  unseen: [],
   letters: { length: 0, unread: 0 },
   witnesses: {},
 };

@@ -23,7 +23,7 @@ export interface Subscription {
   readonly forgottenUntil: number;
   /** How far the clock of its database is ahead of this process. */
   readonly clockOffsetMs: number;
-  /** False before schema version 11, and if the console's role lacks the privilege. */
+  /** False if the console's role lacks the privilege. */
   readonly canReadRetries: boolean;
 }
 
@@ -58,13 +58,13 @@ export const readSubscription = async (
   namespace: string,
 ): Promise<Subscription | undefined> => {
   const askedAt = Date.now();
-  const rows = await database.queryOptional<BindingRow>({
+  const rows = await database.query<BindingRow>({
     text: `select pattern, transport, since, bindings.delays, inbox_ms as "inboxMs", started_at as "startedAt", now(),
              greatest(now() - least(inbox_ms, 1e12) * interval '1 ms',
                (select until from eventing.deleted_events where service = 'inbox:' || $1)) as forgotten,
              exists (select from eventing.instances where instances.consumers ? $1 and seen_at > now() - interval '30 seconds'
                        and instances.started_at > consumers.started_at - interval '10 seconds') as "isRunning",
-             coalesce(has_table_privilege(to_regclass('eventing.retries'), 'select'), false) as "canReadRetries"
+             has_table_privilege('eventing.retries', 'select') as "canReadRetries"
            from eventing.bindings join eventing.consumers using (consumer)
            where consumer = $1 and bindings.namespace = $2 and transport <> 'custom' and inbox_ms is not null`,
     values: [consumer, namespace],
@@ -89,7 +89,7 @@ export const readSubscription = async (
 /** Undefined for a publisher that cannot be judged, for the same reasons as a consumer. */
 export const readPublisher = async (database: ServiceDatabase, namespace: string): Promise<Publisher | undefined> => {
   const askedAt = Date.now();
-  const [row] = await database.queryOptional<RouteRow & Pick<Publisher, 'neighbours'>>({
+  const [row] = await database.query<RouteRow & Pick<Publisher, 'neighbours'>>({
     text: `select transport, since, now(), array(select consumer from eventing.queues) as neighbours
            from eventing.publishers where service = $1 and namespace = $2 and transport <> 'custom'`,
     values: [database.service, namespace],

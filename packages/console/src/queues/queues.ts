@@ -67,7 +67,7 @@ const readService = async (database: ServiceDatabase) => {
 };
 
 const readAllDelays = (database: ServiceDatabase): Promise<readonly { readonly consumer: string; readonly ms: number }[]> =>
-  database.queryOptional({
+  database.query({
     text: `select distinct consumer, ms::float8 as ms from eventing.bindings, jsonb_array_elements(delays) ms
            where split_part(consumer, '.', 1) = $1 order by consumer, ms`,
     values: [database.service],

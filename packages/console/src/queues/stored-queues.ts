@@ -1,4 +1,4 @@
-import { countQueues, countWaitingEvents, type QueueCounts } from '@ordermill/eventing/internal';
+import { countQueues, type QueueCounts } from '@ordermill/eventing/internal';
 import type { ServiceDatabase } from '../database/service-database.js';
 import { isOfService } from '../database/tables.js';
 
@@ -29,16 +29,12 @@ export const readStoredQueues = async (database: ServiceDatabase): Promise<Reado
     database.consumersOnBroker(),
   ]);
   const names = [...new Set([database.service, ...recorded, ...filled, ...deadLetters.keys()])];
-  const counts = (await database.hasJobs()) ? await countQueues(database, names) : await countInVersion3(database, recorded);
-  // An instance of 0.1.0 does not register itself, but it holds the lease of the relay.
-  const unregistered = instances.length === 0 && (await database.relay()).leading ? 1 : 0;
+  const counts = await countQueues(database, names);
 
   const countInstances = (name: string): number => {
-    const registered = instances.filter(({ consumers }) => Object.hasOwn(consumers, name)).length;
-    if (filled.includes(name)) return registered;
     // A service without handlers has no consumer to miss, so every instance counts.
-    if (recorded.length === 0) return instances.length + unregistered;
-    return recorded.includes(name) ? registered + unregistered : registered;
+    if (recorded.length === 0 && !filled.includes(name)) return instances.length;
+    return instances.filter(({ consumers }) => Object.hasOwn(consumers, name)).length;
   };
   const onRabbitMq = instances.filter(({ transport }) => transport === 'rabbitmq');
   const describe = (name: string): StoredQueue => ({
@@ -63,15 +59,9 @@ const countDeadLetters = async (database: ServiceDatabase): Promise<ReadonlyMap<
 };
 
 const readFilledQueues = async (database: ServiceDatabase): Promise<readonly string[]> => {
-  const rows = await database.queryOptional<{ consumer: string }>({
+  const rows = await database.query<{ consumer: string }>({
     text: `select consumer from eventing.queues where split_part(consumer, '.', 1) = $1 and not has_broker order by consumer`,
     values: [database.service],
   });
   return rows.map(({ consumer }) => consumer);
 };
-
-/** Version 3 of the schema stores only the events of ordered consumers. */
-const countInVersion3 = (database: ServiceDatabase, consumers: readonly string[]) =>
-  Promise.all(
-    consumers.map(async (consumer) => ({ ...noWork, consumer, waiting: await countWaitingEvents(database, consumer) })),
-  );

@@ -65,7 +65,7 @@ const hasFailedRecently = async (
     const text = `select 1 from (${firstRows(waiting, maxCounted)}) waiting
                   where not is_running
                     and greatest(first_failed_at, due - ($2::float8[])[deliveries] * interval '1 ms') > now() - interval '2 minutes' limit 1`;
-    const found = await database.queryOptional({ text, values: [consumer, maxDelays] }).catch(withoutAccess);
+    const found = await database.query({ text, values: [consumer, maxDelays] }).catch(withoutAccess);
     if (found.length > 0) return true;
   }
   return false;

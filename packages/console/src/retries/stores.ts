@@ -18,7 +18,7 @@ export interface RetryStore {
 }
 
 /**
- * A row can outlive its retry: an instance of 0.8.0 does not delete it, and a purged message never returns. So the events that the consumer has
+ * A row can outlive its retry: a purged message never returns, and releases up to 0.8.0 did not delete the row. So the events that the consumer has
  * handled are left out, and so are those that an operator has given up since. The audit log names the consumer in `letter_id`: as `CONSUMER.UUID`
  * for a discard, and as `SERVICE:CONSUMER` for an accepted loss. `offset 0` makes PostgreSQL look up each one, also without statistics.
  */
@@ -64,14 +64,14 @@ export const retryColumns = `$1::text as consumer, source, event_id as "eventId"
   coalesce(first_failed_at, due) as "firstFailedAt", due, error`;
 
 /**
- * Runs a statement that selects `retryColumns` and perhaps more, and adds the errors of retries on RabbitMQ, which have a table of their own. Finds
- * nothing in a store that an earlier schema lacks. Rejects if the console's role may not read the store, because no rows would look like good news.
+ * Runs a statement that selects `retryColumns` and perhaps more, and adds the errors of retries on RabbitMQ, which have a table of their own.
+ * Rejects if the console's role may not read the store, because no rows would look like good news.
  */
 export const readRetries = async <More extends object = object>(
   database: ServiceDatabase,
   statement: { readonly text: string; readonly values: readonly unknown[] },
 ): Promise<readonly (Retry & More)[]> => {
-  const rows = await database.queryOptional<Retry & More & { readonly source: string | null }>(statement);
+  const rows = await database.query<Retry & More & { readonly source: string | null }>(statement);
   const errorIds = rows.map(({ consumer, source, eventId }) =>
     source === null ? null : retryErrorId(consumer, { source, id: eventId }),
   );

@@ -119,10 +119,4 @@ describe('The console for sagas', () => {
     expect(released).to.deep.equal([odd]);
     expect(await read(odd)).to.include({ step: 'failed', reason: 'withdrawn', deadline: null });
   });
-
-  it('has none in a schema without their tables', async () => {
-    await team.pool.query('alter table eventing.sagas rename to hidden');
-    expect([await ops.list('/sagas'), await subjects('')]).to.deep.equal([[], []]);
-    expect((await ops.call('POST', `${path}/fail`, { subject: 'bob' })).body).to.include({ code: 'saga_not_found' });
-  });
 });

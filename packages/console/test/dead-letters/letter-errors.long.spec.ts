@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import type { JourneyResponse } from '@ordermill/contracts/library';
 import { PermanentError } from '@ordermill/eventing';
 import { until } from '@ordermill/testbed';
@@ -55,15 +56,16 @@ describe('The error of a redriven dead letter', () => {
     expect(await Promise.all(subjects.map(isStored))).to.deep.equal([false, false, true]);
   });
 
-  it('is left out where the schema has no table for it', async () => {
-    await team.pool.query('alter table eventing.letter_errors rename to hidden');
-    try {
-      await failAndRedrive('C-1');
-      expect((await journeyOf('C-1')).operations[0])
-        .to.include({ action: 'redrive' })
-        .and.not.have.property('error');
-    } finally {
-      await team.pool.query('alter table eventing.hidden rename to letter_errors');
-    }
+  it('is left out for a role that may not use its table', async () => {
+    const role = `operator_${randomUUID().replaceAll('-', '')}`;
+    await team.pool.query(`create role ${role}; grant usage on schema eventing to ${role};
+      grant all on all tables in schema eventing to ${role}; revoke all on eventing.letter_errors from ${role}`);
+    const url = new URL(team.pool.options.connectionString ?? '');
+    url.searchParams.set('options', `-c role=${role}`);
+    ops = await team.open({ databases: { billing: url.href } });
+    await failAndRedrive('C-1');
+    expect((await journeyOf('C-1')).operations[0])
+      .to.include({ action: 'redrive' })
+      .and.not.have.property('error');
   });
 });

@@ -1,10 +1,7 @@
 import { randomUUID } from 'node:crypto';
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import type { JourneyResponse, Page, RetryResponse, SystemProblem } from '@ordermill/contracts/library';
-import { type ConsumerOptions, type createEventing, RetryAfter } from '@ordermill/eventing';
-import { fromPg } from '@ordermill/eventing/pg';
-import { until, unpackRelease } from '@ordermill/testbed';
+import { type ConsumerOptions, RetryAfter } from '@ordermill/eventing';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { RabbitMqBroker } from '../../src/rabbitmq/broker.js';
 import type { TestConsole } from '../support/console.js';
@@ -188,21 +185,12 @@ describe('Waiting retries', () => {
     expect((await ops.list<RetryResponse>('/retries')).map(({ eventId }) => eventId)).to.deep.equal([ofOtherConsumer]);
   });
 
-  it('on RabbitMQ have errors that release 0.8.0 erases', async () => {
+  it('on RabbitMQ have errors that an erasure deletes', async () => {
     await start(rabbitmqUrl);
     await publish('A-1', 'A-2', 'A-3');
     await untilWaiting(3);
-    const entry = pathToFileURL(join(unpackRelease('0.8.0'), 'packages/eventing/dist/src/index.js'));
-    const released = (await import(entry.href)) as { createEventing: typeof createEventing };
-    const old = released.createEventing({
-      service: 'billing',
-      namespace: team.namespace,
-      database: fromPg(team.pool),
-      broker: rabbitmqUrl,
-    });
     for (const filter of [{ subject: 'A-1' }, { extensions: { tenant: 'of-A-2' } }])
-      await until(async () => (await old.erase(filter)).remaining === 0);
-    await old.stop();
+      await until(async () => (await eventing.erase(filter)).remaining === 0);
     expect((await team.pool.query('select subject from eventing.letter_errors')).rows).to.deep.equal([{ subject: 'A-3' }]);
     expect((await ops.list<RetryResponse>('/retries')).map(({ subject }) => subject)).to.deep.equal(['A-3']);
   });

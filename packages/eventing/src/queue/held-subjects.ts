@@ -69,16 +69,6 @@ export const countHeld = async (database: Queryable, consumer: string): Promise<
   return { subjects: Number(row?.subjects), events: Number(row?.events), parked: Number(row?.parked) };
 };
 
-/** Counts the events of a consumer that wait for a slot. */
-export const countWaitingEvents = async (database: Queryable, consumer: string): Promise<number> => {
-  const [row] = await database.query<{ events: string }>({
-    text: `select coalesce(sum(tail - head + 1), 0)::text as events
-           from (select head, tail from eventing.held_subjects where consumer = $1::text and error is null limit 5000) waiting`,
-    values: [consumer],
-  });
-  return Number(row?.events);
-};
-
 /**
  * Refuses to turn `ordered` off while events wait in the tables of ordered consumers, because later events would overtake them.
  *

@@ -120,7 +120,7 @@ const listEvents = (events: Unhandled['events']): string => listOf(events.map(({
 
 /** The erasure reaches these events: they are in the database. */
 const readHeld = (database: ServiceDatabase, orderIds: readonly string[]): Promise<{ consumer: string; id: string }[]> =>
-  database.queryOptional({
+  database.query({
     text: 'select consumer, event_id as id from eventing.held_subjects join eventing.held_events on subject_id = id where subject = any($1)',
     values: [orderIds],
   });

@@ -38,7 +38,7 @@ const readSeparateDatabase = async (orders: ServiceDatabase, orderUrl: string): 
   const url = Object.assign(new URL(orderUrl), { pathname: `/${sibling.name}` });
   const webhooks = new ServiceDatabase(webhookQueue.service, url.href, 1);
   try {
-    const held = await webhooks.queryOptional<Lengths[number]>({
+    const held = await webhooks.query<Lengths[number]>({
       text: 'select consumer as queue, count(*)::int as ready from eventing.held_subjects group by consumer',
     });
     return [...held, ...(await readStored(webhooks))];

@@ -43,7 +43,6 @@ const PayOnPage = ({ orderId, providers }: PayOnPageProps): ReactNode => {
   const { mutate, isPending, variables } = useCheckout(orderId);
   const pay = (body: { readonly provider?: string }): void =>
     mutate(body, { onSuccess: ({ url }) => window.location.assign(url), onError: ({ message }) => toast(message) });
-  // A service of 0.4.0 refuses the field `provider`.
   if (providers.length <= 1)
     return (
       <Button leftSection={<Icon name="card" />} loading={isPending} onClick={() => pay({})}>

@@ -97,9 +97,7 @@ describe('The list of orders', () => {
     await reaching(paid.id, 'delivered');
     const unpaid = await place({ amount: '70.00', description: 'Placed by mistake', paymentMode: 'manual' });
 
-    // The address of this list in earlier releases.
-    await signIn(page, 'admin', `/ops/orders?number=${paid.id.slice(-8)}`);
-    await page.waitForURL('**/shop/orders?number=*');
+    await signIn(page, 'admin', `/shop/orders?number=${paid.id.slice(-8)}`);
     await page.getByRole('link', { name: paid.id.slice(-8) }).click();
     await startAction(page, 'Refund…');
     await page.getByRole('textbox', { name: 'Amount' }).fill('20');
