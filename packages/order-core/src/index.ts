@@ -1,18 +1,18 @@
 export { GuardedOrderPolicy } from './adapters/policy/guarded-order-policy.js';
 export { type CancelCustomerOrder, CancelOrder, type CancelOrderInput } from './application/cancel-order.js';
 export { type ChangeTrackingInput, FulfilOrder, type SendParcelInput, type ShipmentInput } from './application/fulfil-order.js';
-export type {
-  AddNoteInput,
-  CancelItemsInput,
-  CancelReturnInput,
-  ChangeAddressInput,
-  ChangeCustomerInput,
-  HoldOrderInput,
-  OpenReturnInput,
-  ReceiveReturnInput,
-  ReleaseOrderInput,
+export {
+  type AddNoteInput,
+  type CancelItemsInput,
+  type CancelReturnInput,
+  type ChangeAddressInput,
+  type ChangeCustomerInput,
+  type HoldOrderInput,
+  ManageOrder,
+  type OpenReturnInput,
+  type ReceiveReturnInput,
+  type ReleaseOrderInput,
 } from './application/manage-order.js';
-export { ManageOrder } from './application/manage-order.js';
 export { PlaceOrder, type PlaceOrderInput } from './application/place-order.js';
 export { Notes, PaymentSummaries, Timeline } from './application/ports/history.js';
 export { OrderPolicy, type OrderToCheck, type OrderToShip } from './application/ports/order-policy.js';

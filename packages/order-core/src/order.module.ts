@@ -33,7 +33,6 @@ import { ApprovalAnswers, Notes, PaymentSummaries, Timeline, TimelineRecorder } 
 import { OrderPolicy } from './application/ports/order-policy.js';
 import { OrderQueries, OrderRepository } from './application/ports/repositories.js';
 import { ReadOrders } from './application/read-orders.js';
-import { ShipOrder } from './application/ship-order.js';
 import { Approvers, FulfilmentDelays, ShopRules } from './domain/rules.js';
 import { orderSettings } from './settings.js';
 
@@ -41,7 +40,7 @@ export const orderModule = defineService({
   name: 'order',
   catalog: { ...catalog, ...defineInternalEvents('/order', internalEventData) },
   settings: orderSettings,
-  configuredEvents: ({ ORDER_APPROVALS = [] }) => approvalCatalog(ORDER_APPROVALS),
+  configuredEvents: ({ ORDER_APPROVALS }) => approvalCatalog(ORDER_APPROVALS),
   projections: [{ ...projectionOf(orderStreams), formerColumns: formerPersonalColumns, afterSwap: outdateAllKeys }],
   migrations,
   otherStreams,
@@ -50,7 +49,7 @@ export const orderModule = defineService({
     // Settings
     value(FulfilmentDelays, { dispatch: settings.DISPATCH_DELAY_MS, delivery: settings.DELIVERY_DELAY_MS });
     value(ShopRules, { placement: settings.ORDER_PLACEMENT, fulfilment: settings.FULFILMENT });
-    value(Approvers, { names: settings.ORDER_APPROVALS ?? [] });
+    value(Approvers, { names: settings.ORDER_APPROVALS });
 
     // Ports and their adapters
     provide(OrderRepository, PostgresOrderRepository, PostgresUnitOfWork, FulfilmentDelays, ShopRules);
@@ -65,7 +64,7 @@ export const orderModule = defineService({
 
     // Use cases
     use(PlaceOrder, OrderRepository, IdGenerator, Clock, Approvers, GuardedOrderPolicy);
-    use(FulfilOrder, ShipOrder);
+    use(FulfilOrder, OrderRepository, Clock, ShopRules);
     use(ManageOrder, OrderRepository, Notes, Clock, PaymentSummaries, GuardedOrderPolicy);
     use(CancelOrder, OrderRepository, Clock, ShopRules, PaymentSummaries);
     use(ReadOrders, OrderQueries, Timeline, Notes, PaymentSummaries);
@@ -74,7 +73,6 @@ export const orderModule = defineService({
     use(FollowVoucher, OrderSteps, CancelOrder);
     use(FollowApproval, OrderSteps, ApprovalAnswers);
     use(OrderSteps, OrderRepository, Clock);
-    use(ShipOrder, OrderRepository, Clock, ShopRules);
 
     // Parts of the adapters
     use(OrderKeys, Database, PaymentSummaries);

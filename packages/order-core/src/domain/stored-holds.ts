@@ -1,6 +1,6 @@
 // Events, the view and the exported type `Order` have the shape that they had when a dispute was the only kind of hold. In them, an admin's
 // hold is a dispute with the id `admin`, and an approval is one with the id `approval:SERVICE`, and a withdrawn payment is one with the id
-// `payment:withdrawn`. Stored data, consumers and programs rely on that shape, so this file translates between it and `Hold`.
+// `payment:withdrawn`. Stored data and consumers rely on that shape, so this file translates between it and `Hold`.
 import type { EventData, EventOf } from '@ordermill/contracts';
 import type { Hold, HoldState, Order } from './order.js';
 

@@ -8,10 +8,10 @@ import { orderTable } from '../../src/adapters/http/exports.js';
 import { orderData } from '../../src/adapters/postgres/operations.js';
 import { OrderKeys } from '../../src/adapters/postgres/search/order-keys.js';
 import { FollowPayment } from '../../src/application/follow-payment.js';
-import { ShipOrder } from '../../src/application/ship-order.js';
 import { CancelOrder } from '../../src/application/cancel-order.js';
 import { FulfilOrder } from '../../src/application/fulfil-order.js';
 import { ManageOrder } from '../../src/application/manage-order.js';
+import { OrderSteps } from '../../src/application/order-steps.js';
 import { PlaceOrder, type PlaceOrderInput } from '../../src/application/place-order.js';
 import { PaymentSummaries } from '../../src/application/ports/history.js';
 import { OrderQueries, OrderRepository } from '../../src/application/ports/repositories.js';
@@ -25,6 +25,7 @@ const money = { userId: 'ada', amount: '100.00', currency: 'EUR' };
 const address = { name: 'Ada', line1: '1 Mill Lane', line2: null, city: 'Leeds', region: null, postalCode: null, country: 'GB' };
 
 const byAdmin = (orderId: string) => ({ orderId, requestedBy: 'admin' });
+const byDepot = (orderId: string) => ({ orderId, requestedBy: 'depot' });
 
 type Step = readonly [type: string, sequence: number, data?: object];
 
@@ -39,13 +40,13 @@ const ordersOf = <Item>(items: readonly Item[]): readonly (readonly Item[])[] =>
 describe('The back office of orders', () => {
   let server: Awaited<ReturnType<typeof openTestDatabase>>;
   let get: Resolve;
-  let warehouse: ShipOrder;
+  let warehouse: FulfilOrder;
   before(async () => {
     server = await openTestDatabase(orderModule);
     const settings = orderModule.settings.parse({});
     const bus = new InProcessEventBus(new InMemoryDeadLetterStore());
     get = wireService(orderModule, settings, server.unitOfWork, bus);
-    warehouse = wireService(orderModule, { ...settings, FULFILMENT: 'manual' }, server.unitOfWork, bus)(ShipOrder);
+    warehouse = wireService(orderModule, { ...settings, FULFILMENT: 'manual' }, server.unitOfWork, bus)(FulfilOrder);
   });
   after(() => server.database.close());
 
@@ -74,6 +75,7 @@ describe('The back office of orders', () => {
     await deliver(id, ...steps);
     return id;
   };
+  const sendByTimer = (id: string): Promise<Order> => get(OrderSteps).take(id, { type: 'send' });
   const stored = async (id: string): Promise<Order> => (await get(OrderQueries).find(id)) ?? expect.fail(id);
   const failure = (work: Promise<unknown>): Promise<unknown> => work.catch((error: unknown) => error);
   const query = (text: string, ...values: readonly unknown[]) => server.database.query({ text, values });
@@ -83,8 +85,8 @@ describe('The back office of orders', () => {
   it('holds an order after a lost dispute that leaves money, however the events arrive', async () => {
     const check = async (steps: readonly Step[]): Promise<void> => {
       const id = await place(steps);
-      expect(await get(ShipOrder).send(id)).to.include({ status: 'confirmed' });
-      expect(await failure(get(ShipOrder).send(id, 'depot'))).to.include({ code: 'order_not_sendable' });
+      expect(await sendByTimer(id)).to.include({ status: 'confirmed' });
+      expect(await failure(get(FulfilOrder).send(byDepot(id)))).to.include({ code: 'order_not_sendable' });
       expect(holdReasonOf(await stored(id))).to.equal('dispute_lost');
     };
     await Promise.all(ordersOf([paid, disputed, taken, closed({})]).map(check));
@@ -100,7 +102,7 @@ describe('The back office of orders', () => {
     await get(ManageOrder).release({ ...byAdmin(id), note: 'Send it anyway.' });
     expect(await query('select type from eventing.timers')).to.deep.equal([{ type: 'order.dispatch-due' }]);
     await deliver(id, disputed, closed({}));
-    expect(await get(ShipOrder).send(id)).to.include({ status: 'sent' });
+    expect(await sendByTimer(id)).to.include({ status: 'sent' });
     const { data } = await get(ReadOrders).history({ orderId: id, userId: 'ada' }, true);
     expect(data.filter(({ type }) => type === 'order.noted').map((note) => note.data)).to.deep.equal([
       { text: 'Send it anyway.' },
@@ -110,7 +112,7 @@ describe('The back office of orders', () => {
   it('cancels an order whose dispute took all, and releases one whose dispute took only a surplus payment', async () => {
     expect(await stored(await place([paid, disputed, closed({ reversed: true })]))).to.include({ status: 'cancelled' });
     const id = await place([paid, disputed, closed({ surplus: true })]);
-    expect(await get(ShipOrder).send(id)).to.include({ status: 'sent' });
+    expect(await sendByTimer(id)).to.include({ status: 'sent' });
   });
 
   it('holds an order at the start that an earlier release let go after a lost dispute, and only once', async () => {
@@ -120,12 +122,12 @@ describe('The back office of orders', () => {
     const id = await place([paid, disputed, closed({ outcome: 'won' })]);
     await query(`update eventing.event_log set data = data || '{"outcome": "lost"}' where subject = $1 and data ? 'outcome'`, id);
     await start();
-    expect(await get(ShipOrder).send(id)).to.include({ status: 'confirmed' });
+    expect(await sendByTimer(id)).to.include({ status: 'confirmed' });
     expect(holdReasonOf(await stored(id))).to.equal('dispute_lost');
 
     await get(ManageOrder).release(byAdmin(id));
     await start();
-    for (const each of [id, won, lostSurplus]) expect(await get(ShipOrder).send(each)).to.include({ status: 'sent' });
+    for (const each of [id, won, lostSurplus]) expect(await sendByTimer(each)).to.include({ status: 'sent' });
   });
 
   it('keeps the hold of an admin through a payment and a won dispute', async () => {
@@ -133,15 +135,15 @@ describe('The back office of orders', () => {
     const { version } = await get(ManageOrder).hold(byAdmin(id));
     expect(await get(ManageOrder).hold(byAdmin(id))).to.include({ version });
     await deliver(id, paid, disputed, closed({ outcome: 'won' }));
-    expect(holdReasonOf(await get(ShipOrder).send(id))).to.equal('admin');
+    expect(holdReasonOf(await sendByTimer(id))).to.equal('admin');
     await get(ManageOrder).release(byAdmin(id));
-    expect(await get(ShipOrder).send(id)).to.include({ status: 'sent' });
+    expect(await sendByTimer(id)).to.include({ status: 'sent' });
     expect(await failure(get(ManageOrder).hold(byAdmin(id)))).to.include({ code: 'order_not_changeable' });
   });
 
   it('either holds or sends an order when both happen at once', async () => {
     const id = await place([paid]);
-    const results = await Promise.allSettled([get(ShipOrder).send(id, 'depot'), get(ManageOrder).hold(byAdmin(id))]);
+    const results = await Promise.allSettled([get(FulfilOrder).send(byDepot(id)), get(ManageOrder).hold(byAdmin(id))]);
     expect(results.map(({ status }) => status)).to.have.members(['fulfilled', 'rejected']);
   });
 
@@ -284,7 +286,7 @@ describe('The back office of orders', () => {
     });
     expect(await found({ search: 'wrong' })).to.deep.equal([id]);
     await get(ManageOrder).changeAddress({ ...byAdmin(id), ...address, name: 'Karl Groß', company: 'Acme Ltd' });
-    await get(ShipOrder).send(id, 'depot', { carrier: null, trackingNumber: '1Z 999', trackingUrl: null });
+    await get(FulfilOrder).send({ ...byDepot(id), trackingNumber: '1Z 999' });
     for (const search of [
       'zo',
       'MARIA',
@@ -370,7 +372,7 @@ describe('The back office of orders', () => {
   it('adds, corrects and removes a billing address after the goods have left, and finds the order by its names', async () => {
     const customer = { id: 'c9', name: 'Buyer', email: 'buyer@example.org' };
     const id = await place([paid], { customer, shippingAddress: address });
-    await get(ShipOrder).send(id, 'depot');
+    await get(FulfilOrder).send(byDepot(id));
     const correct = (values: object) => get(ManageOrder).changeCustomer({ ...byAdmin(id), ...values });
     await correct({ billingAddress: { ...address, company: 'Misspelt' } });
     expect(await found({ search: 'misspelt' })).to.deep.equal([id]);
@@ -455,9 +457,9 @@ describe('The back office of orders', () => {
     const userId = `erased-${newId()}`;
     const id = await place([paid], { userId });
     const shipment = { carrier: null, trackingNumber: 'PX1', trackingUrl: null };
-    const [ship, manage] = [get(ShipOrder), get(ManageOrder)];
+    const [ship, manage] = [get(FulfilOrder), get(ManageOrder)];
     const refused = [
-      ship.send(id, 'depot', shipment),
+      ship.send({ ...byDepot(id), ...shipment }),
       manage.changeAddress({ ...byAdmin(id), ...address }),
       manage.changeCustomer({ ...byAdmin(id), name: 'Zoe' }),
       manage.hold({ ...byAdmin(id), note: 'Zoe called.' }),
@@ -465,9 +467,9 @@ describe('The back office of orders', () => {
       manage.addNote({ ...byAdmin(id), text: 'Zoe called.' }),
     ];
     for (const error of await Promise.all(refused.map(failure))) expect(error).to.include({ code: 'order_erased' });
-    await ship.send(id, 'depot');
-    expect(await failure(ship.deliver(id, 'depot', shipment))).to.include({ code: 'order_erased' });
-    expect(await get(OrderRepository).change(id, () => [])).to.include({ status: 'sent', version: 3 });
+    await ship.send(byDepot(id));
+    expect(await failure(ship.deliver({ ...byDepot(id), ...shipment }))).to.include({ code: 'order_erased' });
+    expect(await get(OrderRepository).read(id)).to.include({ status: 'sent', version: 3 });
     const again = place([], { customer: { id: userId, name: 'Zoe', email: null } });
     expect(await failure(again)).to.have.nested.property('errors[0].path', 'customer.id');
   });
@@ -509,7 +511,7 @@ describe('The back office of orders', () => {
     const items = [{ name: 'mug', price: '25.00', quantity: 4 }];
     const lines = [{ line: 0, quantity: 1 }];
     const sendOne = (id: string, trackingNumber: string | null = null) =>
-      warehouse.sendParcel(id, 'depot', { lines, shipment: { carrier: null, trackingNumber, trackingUrl: null } });
+      warehouse.sendParcel({ ...byDepot(id), lines, trackingNumber });
 
     it('reads from the view what the stream says', async () => {
       const orderId = await place([paid], { items });
@@ -519,8 +521,8 @@ describe('The back office of orders', () => {
       await sendOne(orderId);
       await get(ManageOrder).openReturn({ ...request, lines, reason: 'Chipped' });
       await get(ManageOrder).receiveReturn({ ...request, number: 1 });
-      await warehouse.sendParcel(orderId, 'depot', {});
-      const order = await warehouse.deliver(orderId, 'depot');
+      await warehouse.sendParcel(byDepot(orderId));
+      const order = await warehouse.deliver(byDepot(orderId));
       expect(order).to.include({ addressVersion: 3, itemsVersion: 9 });
       expect(await stored(orderId)).to.deep.equal(order);
     });
@@ -540,7 +542,7 @@ describe('The back office of orders', () => {
       await get(ManageOrder).changeAddress({ ...byAdmin(partly), ...address, name: 'Una Partridge' });
       await sendOne(partly, 'SECOND-2');
       await deliver(held, disputed);
-      for (const id of [whole, recalled]) await warehouse.send(id, 'depot');
+      for (const id of [whole, recalled]) await warehouse.send(byDepot(id));
       for (const orderId of [dropped, recalled]) await get(CancelOrder).execute({ orderId });
       const own = (filters: Partial<OrderListQuery>) => found({ sort: 'oldest', ...filters }, userId);
       expect(await own({ fulfilment: 'none' })).to.deep.equal([unsent, dropped]);
@@ -580,8 +582,8 @@ describe('The back office of orders', () => {
       await get(ManageOrder).cancelReturn({ ...byAdmin(reopened), number: 1 });
       await get(ManageOrder).openReturn({ ...byAdmin(reopened), lines });
       await get(ManageOrder).hold(byAdmin(reopened));
-      await warehouse.sendParcel(first, 'depot', {});
-      await warehouse.deliver(first, 'depot');
+      await warehouse.sendParcel(byDepot(first));
+      await warehouse.deliver(byDepot(first));
 
       const cases: readonly (readonly [Partial<OrderListQuery>, readonly string[]])[] = [
         [{}, [reopened, first]],
@@ -663,9 +665,9 @@ describe('The back office of orders', () => {
 
     it('refuses parcels while timers send the orders, and a reason for an erased order', async () => {
       const orderId = await place([paid], { items, userId: `erased-${newId()}` });
-      expect(await failure(get(ShipOrder).sendParcel(orderId, 'depot', {}))).to.include({ code: 'fulfilment_not_manual' });
+      expect(await failure(get(FulfilOrder).sendParcel(byDepot(orderId)))).to.include({ code: 'fulfilment_not_manual' });
       expect(await failure(sendOne(orderId, 'PX1'))).to.include({ code: 'order_erased' });
-      await warehouse.send(orderId, 'depot');
+      await warehouse.send(byDepot(orderId));
       const open = (reason: string) => get(ManageOrder).openReturn({ ...byAdmin(orderId), lines, reason });
       expect(await failure(open('Zoe has two.'))).to.include({ code: 'order_erased' });
       expect(await open('')).to.have.nested.property('returns[0].reason', null);
@@ -673,7 +675,7 @@ describe('The back office of orders', () => {
 
     it('gives the last piece to only one of a parcel and a cancellation', async () => {
       const orderId = await place([paid], { items });
-      await warehouse.sendParcel(orderId, 'depot', { lines: [{ line: 0, quantity: 3 }] });
+      await warehouse.sendParcel({ ...byDepot(orderId), lines: [{ line: 0, quantity: 3 }] });
       const results = await Promise.allSettled([sendOne(orderId), get(ManageOrder).cancelItems({ ...byAdmin(orderId), lines })]);
       expect(results.map(({ status }) => status)).to.have.members(['fulfilled', 'rejected']);
     });

@@ -10,7 +10,6 @@ import { FollowDispute } from '../../src/application/follow-dispute.js';
 import { FollowPayment } from '../../src/application/follow-payment.js';
 import { FollowVoucher } from '../../src/application/follow-voucher.js';
 import { TimelineRecorder } from '../../src/application/ports/history.js';
-import { ShipOrder } from '../../src/application/ship-order.js';
 import { pendingApprovalsOf } from '../../src/domain/holds.js';
 import {
   Approvers,
@@ -110,7 +109,7 @@ describe('The order service with classes of a team', () => {
     );
     const { id: orderId } = await get(PlaceOrder).execute(money);
     await get(FollowPayment).confirmed(orderId, money);
-    await get(ShipOrder).send(orderId, 'depot');
+    await get(FulfilOrder).send({ orderId, requestedBy: 'depot' });
     expect(await failure(get(CancelOrder).execute({ orderId, requestedBy: 'ada' }))).to.include({
       code: 'order_not_cancellable',
     });
