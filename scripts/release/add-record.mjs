@@ -11,6 +11,7 @@ const { openApi } = await import('../../packages/gateway/dist/src/docs/openapi.j
 const { asyncApi } = await import('../../packages/gateway/dist/src/docs/asyncapi.js');
 const { asyncApiDocument, openApiDocument } = await import('../../packages/gateway/dist/test/docs/breaking-changes.js');
 const { archiveOf } = await import('../../tools/testbed/dist/src/releases/checkout.js');
+const { manualOf } = await import('../../tools/testbed/dist/src/releases/manual.js');
 const { addRecord, archiveName, recordsDirectory } = await import('../../tools/testbed/dist/src/releases/records.js');
 const { usageOf } = await import('../../tools/testbed/dist/src/releases/usage.js');
 
@@ -20,6 +21,7 @@ try {
     'openapi.json': `${JSON.stringify(openApiDocument.parse(openApi()), null, 2)}\n`,
     'asyncapi.json': `${JSON.stringify(asyncApiDocument.parse(asyncApi()), null, 2)}\n`,
     'usage.txt': `${(await usageOf(root)).join('\n')}\n`,
+    'manual.json': `${JSON.stringify(manualOf(root), null, 2)}\n`,
     [archiveName]: archiveOf(root),
   });
 } catch (error) {

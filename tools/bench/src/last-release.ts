@@ -1,9 +1,7 @@
 import { cpSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { archiveName, releasesWith, repository, unpackRelease } from '@ordermill/testbed';
-
-export const lastRelease: string = releasesWith(archiveName).at(-1) ?? '';
+import { repository, unpackRelease } from '@ordermill/testbed';
 
 /** Copies this package into a release, where its imports resolve to that release's library. Returns the folder of the copy's modules. */
 export const copyIntoRelease = (release: string): URL => {

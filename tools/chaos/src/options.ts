@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import { archiveName, releasesWith } from '@ordermill/testbed';
+import { lastRelease } from '@ordermill/testbed';
 import { allFaultKinds, type FaultKind, faultKinds } from './faults.js';
 import { faultKinds as libraryFaultKinds, trialKinds } from './library/faults.js';
 import { brokerOfSeed } from './library/scenario.js';
@@ -17,7 +17,7 @@ Usage: npm run chaos -- [--orders N] [--minutes N] [--seed N] [--faults KIND,...
   --shared           keep the whole shop in one database, with DATABASE_LAYOUT=shared
   --library          test @ordermill/eventing in services of its own, and not the shop
   --broker NAME      with --library: ${Object.keys(brokerPlans).join(', ')} (default: the seed chooses)
-  --release NAME     with --library: run on the library of a release, such as 0.2.0
+  --release NAME     with --library: run on the library of the last release, ${lastRelease}
   --json FILE        also write the result to FILE
   --help             show this
 
@@ -75,19 +75,14 @@ const kindsOf = (value = allFaultKinds.join()): readonly FaultKind[] =>
 
 const checkRelease = (release: string, library: boolean): void => {
   if (!library) throw new Error('--release needs --library');
-  // Earlier releases have no named consumers.
-  const all = releasesWith(archiveName);
-  const releases = all.slice(all.indexOf('dc502a1'));
-  if (!releases.includes(release)) throw new Error(`--release must be one of ${releases.join(', ')}, not "${release}"`);
+  if (release !== lastRelease) throw new Error(`--release must be ${lastRelease}, not "${release}"`);
 };
 
 const isBrokerPlan = (name: string): name is BrokerPlan => Object.hasOwn(brokerPlans, name);
 
-/** The release before 0.2.0 has no queues in PostgreSQL. */
-const brokerOf = (name: string | undefined, seed: number, release: string | undefined): BrokerPlan => {
-  if (name === undefined) return release === 'dc502a1' ? 'rabbitmq' : brokerOfSeed(seed);
+const brokerOf = (name: string | undefined, seed: number): BrokerPlan => {
+  if (name === undefined) return brokerOfSeed(seed);
   if (!isBrokerPlan(name)) throw new Error(`--broker must be one of ${Object.keys(brokerPlans).join(', ')}, not "${name}"`);
-  if (release === 'dc502a1' && name !== 'rabbitmq') throw new Error(`--release ${release} needs --broker rabbitmq`);
   return name;
 };
 
@@ -117,7 +112,7 @@ export const readOptions = (args: string[]) => {
   if (release !== undefined) checkRelease(release, library);
   if (!library && values.broker !== undefined) throw new Error('--broker needs --library');
   const seed = numberOf('seed', values.seed, { ...whole, least: 0, most: 4_294_967_295 });
-  const broker = brokerOf(values.broker, seed, release);
+  const broker = brokerOf(values.broker, seed);
   const flags = [library ? `--library --broker ${broker}` : `--orders ${orders}`, `--minutes ${minutes} --seed ${seed}`];
   if (faults !== undefined) flags.push(`--faults ${faults}`);
   if (shared) flags.push('--shared');

@@ -7,7 +7,7 @@ describe('The options of npm run chaos', () => {
     '--minutes=ten': '--minutes must be a number from 0.1 to 600, not "ten"',
     '--seed=-1': '--seed must be a whole number from 0 to 4294967295, not "-1"',
     '--faults=kill,flood': 'not "flood"',
-    '--release=dc502a1': '--release needs --library',
+    '--release=0.11.0': '--release needs --library',
     '--broker=postgres': '--broker needs --library',
     '--library --broker=kafka': '--broker must be one of rabbitmq, postgres, change, not "kafka"',
     '--colour': "Unknown option '--colour'",

@@ -20,7 +20,15 @@ export {
   startRabbitmq,
 } from './rabbitmq.js';
 export type { PrivateRabbitmq } from './rabbitmq/local.js';
-export { archiveName, readRecord, recordsDirectory, releasesWith, repository, unpackRelease } from './releases/records.js';
+export {
+  addFile,
+  lastRelease,
+  readRecord,
+  recordsDirectory,
+  releasesWith,
+  repository,
+  unpackRelease,
+} from './releases/records.js';
 export { type PrivatePostgres, type Servers, startPostgres, startServers, temporaryDirectory } from './servers.js';
 export { ShellCommand } from './shell-command.js';
 export { skipBecause } from './skips.js';

@@ -1,23 +1,21 @@
-import { readRecord, releasesWith } from '@ordermill/testbed';
+import { lastRelease, readRecord } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { asyncApi } from '../../src/docs/asyncapi.js';
 import { openApi } from '../../src/docs/openapi.js';
 import { asyncApiBreaks, openApiBreaks } from './breaking-changes.js';
 
-const released = (release: string, name: string): unknown => JSON.parse(readRecord(release, name));
+const released = (name: string): unknown => JSON.parse(readRecord(lastRelease, name));
 const http = openApi();
 const events = asyncApi();
 
 describe('Current API', () => {
-  for (const release of releasesWith('openapi.json'))
-    it(`is compatible with HTTP clients of ${release}`, () => {
-      expect(openApiBreaks(released(release, 'openapi.json'), http)).to.deep.equal([]);
-    });
+  it(`is compatible with HTTP clients of ${lastRelease}`, () => {
+    expect(openApiBreaks(released('openapi.json'), http)).to.deep.equal([]);
+  });
 
-  for (const release of releasesWith('asyncapi.json'))
-    it(`is compatible with consumers of ${release}`, () => {
-      expect(asyncApiBreaks(released(release, 'asyncapi.json'), events)).to.deep.equal([]);
-    });
+  it(`is compatible with consumers of ${lastRelease}`, () => {
+    expect(asyncApiBreaks(released('asyncapi.json'), events)).to.deep.equal([]);
+  });
 });
 
 const orders = ['paths', '/api/orders'];

@@ -1,4 +1,4 @@
-import { lastRelease } from '../last-release.js';
+import { lastRelease } from '@ordermill/testbed';
 import { reaches } from '../load.js';
 import { countRows, fill, type Queue, withProducer, withTurns } from '../queues/stored-queue.js';
 import { commitAll, untilRows } from '../queues/trial.js';

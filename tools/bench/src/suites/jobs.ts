@@ -1,4 +1,4 @@
-import { lastRelease } from '../last-release.js';
+import { lastRelease } from '@ordermill/testbed';
 import { concurrency, type Workload } from '../queues/contender.js';
 import { delayAnswers } from '../queues/distance.js';
 import { clear, fill, type Queue, type QueueOptions, withTurns } from '../queues/stored-queue.js';

@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { repository, unpackRelease } from '@ordermill/testbed';
-import { lastRelease as release } from '../last-release.js';
+import { lastRelease as release, repository, unpackRelease } from '@ordermill/testbed';
 import { type Bench, compare } from '../run.js';
 import type { OrderTimes } from '../shop/clients.js';
 import { type RunningShop, type ShopSetup, withShop } from '../shop/shops.js';

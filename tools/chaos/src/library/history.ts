@@ -148,10 +148,8 @@ export const readHistory = async (
     ...committed,
     ...(hasSchedule ? plannedTimesIn(load).filter(({ at }) => !mayBeSkipped(at, faults, effects)) : []),
   ];
-  // The 0.1.0 releases lack this table.
-  const [jobs] = await rowsOf("select from pg_tables where schemaname = 'eventing' and tablename = 'jobs'");
   const held = await rowsOf<{ consumer: string }>(
-    `select distinct consumer from eventing.held_subjects ${jobs ? 'union select consumer from eventing.jobs' : ''}`,
+    'select consumer from eventing.held_subjects union select consumer from eventing.jobs',
   );
   const storing = consumers.filter((name) => held.some(({ consumer }) => consumer === fullNameOf(name)));
   const journal = readJournal(directory);

@@ -57,8 +57,8 @@ const runIn = async (
   directory: string,
   { seed, minutes, broker, release, progress, signal }: LibraryOptions,
 ): Promise<LibraryOutcome> => {
-  const scenario = planScenario(seed, minutes, { broker, release });
-  const { durationMs, versions, hasNewerFeatures, eventsIn, backlogBefore } = scenario;
+  const scenario = planScenario(seed, minutes, { broker });
+  const { durationMs, versions, eventsIn, backlogBefore } = scenario;
   const crashes: Violation[] = [];
   const faults: PastFault[] = [];
   const pauses: PastPause[] = [];
@@ -72,7 +72,6 @@ const runIn = async (
     program: await programFor(release),
     random: createRandom(seed).fork('instances'),
     consumersOf: (version) => versions[version]?.consumers ?? [],
-    hasNewerFeatures,
     onError: (about, problem) => crashes.push({ kind: 'crash', about, problem, at: Date.now() }),
   });
   const interrupt = (): void => void Promise.allSettled(system.instances.map((instance) => instance.close()));

@@ -23,7 +23,6 @@ export interface Scenario {
   readonly moves: readonly Move[];
   readonly pauses: readonly PlannedPause[];
   readonly versions: readonly Version[];
-  readonly hasNewerFeatures: boolean;
   /** The events of a second, while this version is the newest. On a busy machine, faults take longer than planned and the load goes on. */
   readonly eventsIn: (second: number, version: number) => readonly PlannedEvent[];
   /** Events that are half done when the deploy of this version changes their consumers. */
@@ -35,11 +34,10 @@ export const brokerOfSeed = (seed: number): BrokerPlan => drawBrokerPlan(createR
 interface ScenarioOptions {
   /** It changes nothing but the moves. */
   readonly broker?: BrokerPlan;
-  readonly release?: string | undefined;
 }
 
 /** The same seed and length give the same scenario. */
-export const planScenario = (seed: number, minutes: number, { broker, release }: ScenarioOptions = {}): Scenario => {
+export const planScenario = (seed: number, minutes: number, { broker }: ScenarioOptions = {}): Scenario => {
   const random = createRandom(seed);
   const durationMs = minutes * 60_000;
   const episodes = planEpisodes(random.fork('faults'), durationMs);
@@ -48,9 +46,7 @@ export const planScenario = (seed: number, minutes: number, { broker, release }:
     ...version,
     consumers: [...version.consumers, clock],
   }));
-  // Groups and tracked jobs came with 0.3.0.
-  const hasJobs = release !== 'dc502a1' && release !== '0.2.0';
-  const scenario: Scenario = {
+  return {
     durationMs,
     episodes,
     moves: broker === 'change' ? planMoves(random.fork('moves'), durationMs) : [],
@@ -58,39 +54,15 @@ export const planScenario = (seed: number, minutes: number, { broker, release }:
     // They are never paused, because their checks look for idle slots.
     versions: versions.map((version, index) => ({
       ...version,
-      consumers: [...version.consumers, ...trialConsumers, ...(hasJobs ? jobConsumersIn(index) : [])],
+      consumers: [...version.consumers, ...trialConsumers, ...jobConsumersIn(index)],
     })),
-    hasNewerFeatures: true,
     eventsIn: (second, version) => [
       ...drawSecond(random.fork(`second ${second}`), second, version, versions[version]?.consumers ?? []),
       ...sagaEventsIn(random, second),
       ...renewalEventsIn(random, second),
-      ...(hasJobs ? jobEventsIn(random.fork(`jobs ${second}`), second, drawBehaviours) : []),
+      ...jobEventsIn(random.fork(`jobs ${second}`), second, drawBehaviours),
     ],
     backlogBefore: (version) => drawBacklog(random.fork(`backlog ${version}`), version, versions),
-  };
-  return release === 'dc502a1' ? withoutNewerFeatures(scenario) : scenario;
-};
-
-/** The release before 0.2.0 has no `prefetch`, named timers, schedules, rate limits, RetryAfter, pauses or sagas, so trials cannot check it. */
-const withoutNewerFeatures = (scenario: Scenario): Scenario => {
-  const consumerOf = ({ options: { prefetch: _prefetch, rateLimit: _limit, ...options }, ...rest }: PlannedConsumer) =>
-    rest.runs ? [] : { ...rest, options };
-  const dataOf = ({ key, behaviours, next }: EventData): EventData => ({
-    key,
-    behaviours: Object.fromEntries(Object.entries(behaviours).filter(([, { kind }]) => !kind.includes('RetryAfter'))),
-    ...(next && !next.consumer && { next: { ...next, data: dataOf(next.data) } }),
-  });
-  return {
-    ...scenario,
-    episodes: scenario.episodes.filter(({ trial }) => !trial),
-    pauses: [],
-    hasNewerFeatures: false,
-    versions: scenario.versions.map((version) => ({ ...version, consumers: version.consumers.flatMap(consumerOf) })),
-    eventsIn: (second, version) =>
-      scenario
-        .eventsIn(second, version)
-        .flatMap((event) => ((event.data.saga ?? event.data.renewal) ? [] : { ...event, data: dataOf(event.data) })),
   };
 };
 

@@ -20,7 +20,7 @@ export interface LibrarySystem {
   readonly stop: () => Promise<void>;
 }
 
-interface SystemOptions extends Pick<Settings, 'directory' | 'prisma' | 'hasNewerFeatures'> {
+interface SystemOptions extends Pick<Settings, 'directory' | 'prisma'> {
   readonly program: string;
   readonly broker: BrokerPlan;
   readonly random: Random;
@@ -30,7 +30,7 @@ interface SystemOptions extends Pick<Settings, 'directory' | 'prisma' | 'hasNewe
 
 /** Starts the servers, but no instance yet. When it rejects, nothing is left running. */
 export const startLibrarySystem = async (options: SystemOptions): Promise<LibrarySystem> => {
-  const { directory, prisma, program, broker, random, consumersOf, hasNewerFeatures, onError } = options;
+  const { directory, prisma, program, broker, random, consumersOf, onError } = options;
   await mkdir(join(directory, 'counters'));
   const servers = await serversFor(broker, directory);
   // A lost connection fails the next query.
@@ -68,7 +68,7 @@ export const startLibrarySystem = async (options: SystemOptions): Promise<Librar
         ...fixed,
         broker: brokerUrl && transport === 'rabbitmq' ? brokerUrl : 'postgres',
         consumers: name === publisher ? [] : consumersOf(version),
-        hasNewerFeatures: hasNewerFeatures && name !== publisher,
+        hasSagas: name !== publisher,
         isOld: name === oldInstance,
         publishesLoad: name === publisher,
         client: nextClient(),

@@ -26,16 +26,11 @@ describe('scenario for the library', () => {
     expect(kinds(events.flatMap(({ data }) => Object.values(data.behaviours)))).to.have.members(behaviourKinds);
   });
 
-  it('has named timers, a schedule, a rate limit, RetryAfter, pauses, sagas and renewals, unless it is for dc502a1', () => {
-    const featuresFor = (release?: string) => {
-      const { versions, pauses, eventsIn } = planScenario(1, 3, { release });
-      const plan = JSON.stringify([versions, pauses, Array.from({ length: 100 }, (_, second) => eventsIn(second, 0))]);
-      return ['entry.due', 'runs', 'rateLimit', 'RetryAfter', 'isResumed', 'trip.requested', 'renewal'].filter((word) =>
-        plan.includes(word),
-      );
-    };
-    expect(featuresFor()).to.have.length(7);
-    expect(featuresFor('dc502a1')).to.deep.equal([]);
+  it('has named timers, a schedule, a rate limit, RetryAfter, pauses, sagas and renewals', () => {
+    const { versions, pauses, eventsIn } = planScenario(1, 3);
+    const plan = JSON.stringify([versions, pauses, Array.from({ length: 100 }, (_, second) => eventsIn(second, 0))]);
+    for (const word of ['entry.due', 'runs', 'rateLimit', 'RetryAfter', 'isResumed', 'trip.requested', 'renewal'])
+      expect(plan).to.include(word);
   });
 
   it('has every broker, and changes to RabbitMQ in any order, rolling or not', () => {

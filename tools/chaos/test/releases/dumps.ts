@@ -1,21 +1,15 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
-import { gunzipSync, gzipSync } from 'node:zlib';
-import { archiveName, recordsDirectory, releasesWith, repository } from '@ordermill/testbed';
+import {
+  addFile,
+  lastRelease,
+  type PrivateRabbitmq,
+  readRecord,
+  recordsDirectory,
+  releasesWith,
+  repository,
+} from '@ordermill/testbed';
 import { listDatabases, withDatabase } from '../support/postgres.js';
-
-/** The only release whose instances may run beside this version. Those of older releases stop before the update. */
-export const previousRelease = releasesWith('usage.txt').at(-1) ?? '';
-
-/** The releases before `previousRelease`, oldest first. */
-export const olderReleases = releasesWith(archiveName).filter((release) => release !== previousRelease);
-
-export const releasesSince = (first: string): readonly string[] => {
-  const releases = releasesWith(archiveName);
-  return releases.slice(releases.indexOf(first));
-};
+import { type BrokerDump, restoreBrokerDump, takeBrokerDump } from './broker-dumps.js';
 
 export interface ServerUrls {
   readonly databaseUrl: string;
@@ -27,9 +21,11 @@ export interface ServerUrls {
 export interface Scenario<Notes> {
   /** The name of its dumps. */
   readonly name: string;
-  readonly releases: readonly string[];
-  /** Runs a release on empty servers, and stops it. Resolves with what the test needs to know, such as ids, as plain JSON. */
-  readonly leave: (release: string, servers: ServerUrls) => Promise<Notes>;
+  /**
+   * Runs the last release on empty servers, and stops it. Resolves with what the test needs to know, such as ids, as plain JSON.
+   * A scenario that only earlier releases could leave has just its dumps.
+   */
+  readonly leave?: (servers: ServerUrls) => Promise<Notes>;
 }
 
 /** The first line of a dump. */
@@ -37,27 +33,30 @@ interface Header<Notes> {
   readonly writtenAtMs: number;
   readonly lastTransactionId: number;
   readonly notes: Notes;
+  readonly broker?: BrokerDump | undefined;
 }
 
-export const dumpPath = ({ name }: Scenario<unknown>, release: string): string =>
-  join(recordsDirectory, release, 'dumps', `${name}.sql.gz`);
+const dumpName = ({ name }: Scenario<unknown>, hasBroker: boolean): string => `dumps/${name}${hasBroker ? '-rabbitmq' : ''}.sql`;
 
-/**
- * Fills empty servers with what a release has left. The release itself runs only to leave messages in RabbitMQ, or if it is so new that it
- * has no dump yet.
- */
-export const inherit = async <Notes>(scenario: Scenario<Notes>, release: string, servers: ServerUrls): Promise<Notes> => {
-  if (servers.brokerUrl !== undefined) return scenario.leave(release, servers);
-  const path = dumpPath(scenario, release);
-  if (existsSync(path)) return restoreDump(gunzipSync(await readFile(path)).toString(), servers.databaseUrl) as Promise<Notes>;
-  if (release === previousRelease) return scenario.leave(release, servers);
-  throw new Error(`${path} is missing. See tools/releases/README.md#dumps-of-releases.`);
+/** The releases that have left this work, oldest first. */
+export const releasesOf = (scenario: Scenario<unknown>): readonly string[] => [
+  ...new Set([...releasesWith(dumpName(scenario, false)), ...(scenario.leave ? [lastRelease] : [])]),
+];
+
+export const hasDump = (scenario: Scenario<unknown>, release: string, hasBroker: boolean): boolean =>
+  releasesWith(dumpName(scenario, hasBroker)).includes(release);
+
+/** Fills empty servers with what a release has left. The last release runs itself if it is so new that it has no dump yet. */
+export const inherit = <Notes>(scenario: Scenario<Notes>, release: string, servers: ServerUrls): Promise<Notes> => {
+  const hasBroker = servers.brokerUrl !== undefined;
+  if (scenario.leave && release === lastRelease && !hasDump(scenario, release, hasBroker)) return scenario.leave(servers);
+  return restoreDump(readRecord(release, dumpName(scenario, hasBroker)), servers) as Promise<Notes>;
 };
 
 /** How long ago the release seems to have stopped. Its leases have expired by then, but no retention or payment period has. */
 const downtimeMs = 10_000;
 
-const restoreDump = async (dump: string, serverUrl: string): Promise<unknown> => {
+const restoreDump = async (dump: string, { databaseUrl: serverUrl, brokerUrl }: ServerUrls): Promise<unknown> => {
   const { writtenAtMs, lastTransactionId } = parseHeader(dump);
   const recent = moveTimes(dump, Date.now() - downtimeMs - writtenAtMs);
   // An update happens on the server that wrote the data, where new transactions have higher ids than all stored events and cursors.
@@ -69,7 +68,9 @@ const restoreDump = async (dump: string, serverUrl: string): Promise<unknown> =>
     if (name !== 'postgres') await withDatabase(serverUrl, 'postgres', (client) => client.query(`create database "${name}"`));
     await withDatabase(serverUrl, name, (client) => client.query(section.slice(name.length)));
   }
-  return parseHeader(recent).notes;
+  const { notes, broker } = parseHeader(recent);
+  if (broker && brokerUrl) await restoreBrokerDump(broker, brokerUrl);
+  return notes;
 };
 
 const parseHeader = (dump: string) => JSON.parse(dump.slice('-- '.length, dump.indexOf('\n'))) as Header<unknown>;
@@ -83,17 +84,18 @@ const moveTimes = (dump: string, byMs: number): string =>
       return moved.toISOString().slice(0, 19).replace('T', separator);
     });
 
-/** Runs a release on an empty server, and saves all databases. Needs the `pg_dump` of the server's version on the PATH. */
-export const writeDump = async (scenario: Scenario<unknown>, release: string, databaseUrl: string): Promise<void> => {
-  const notes = await scenario.leave(release, { databaseUrl });
+/** Runs the last release on empty servers, and saves what it leaves. Needs the `pg_dump` of the server's version on the PATH. */
+export const writeDump = async (scenario: Scenario<unknown>, databaseUrl: string, rabbitmq?: PrivateRabbitmq): Promise<void> => {
+  const notes = await scenario.leave?.({ databaseUrl, brokerUrl: rabbitmq?.url });
+  const broker = rabbitmq && (await takeBrokerDump(rabbitmq));
   const { rows } = await withDatabase(databaseUrl, 'postgres', (client) =>
     client.query<{ id: string }>('select pg_current_xact_id() as id'),
   );
-  const header: Header<unknown> = { writtenAtMs: Date.now(), lastTransactionId: Number(rows[0]?.id), notes };
+  const header: Header<unknown> = { writtenAtMs: Date.now(), lastTransactionId: Number(rows[0]?.id), notes, broker };
   const sections = (await listDatabases(databaseUrl)).map((name) => `\\connect ${name}\n${dumpDatabase(databaseUrl, name)}`);
-  const path = dumpPath(scenario, release);
-  await mkdir(dirname(path), { recursive: true });
-  await writeFile(path, gzipSync(`-- ${JSON.stringify(header)}\n${sections.join('')}`, { level: 9 }));
+  // The stacks of dead letters name the folder of this checkout.
+  const dump = `-- ${JSON.stringify(header)}\n${sections.join('')}`.replaceAll(repository, '/');
+  addFile(recordsDirectory, `${lastRelease}/${dumpName(scenario, rabbitmq !== undefined)}`, dump);
 };
 
 const dumpDatabase = (serverUrl: string, name: string): string => {
@@ -105,6 +107,5 @@ const dumpDatabase = (serverUrl: string, name: string): string => {
   const headings = /\n*^--\n-- .*\n--\n+/gm;
   // Only psql understands the first two, and only PostgreSQL 17 and later the third.
   const unportable = /^(\\restrict|\\unrestrict|SET transaction_timeout) .*\n+/gm;
-  // The stacks of dead letters name the folder of this checkout.
-  return sql.replaceAll(repository, '/').replaceAll(headings, '\n').replaceAll(unportable, '');
+  return sql.replaceAll(headings, '\n').replaceAll(unportable, '');
 };

@@ -1,8 +1,14 @@
 import { readFile, rm } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
-import { providePostgresFromNpm, repository, stopPrograms, temporaryDirectory, unpackRelease } from '@ordermill/testbed';
+import {
+  lastRelease,
+  providePostgresFromNpm,
+  repository,
+  stopPrograms,
+  temporaryDirectory,
+  unpackRelease,
+} from '@ordermill/testbed';
 import { expect } from 'chai';
-import { previousRelease } from './dumps.js';
 import { rebuildViews } from './shop-updates.js';
 import { type Shop, startShop, untilStatus } from './shop.js';
 
@@ -29,13 +35,13 @@ describe('The data directory of the embedded PostgreSQL', () => {
     return shop;
   };
 
-  it(`opens after ${previousRelease}, has its views rebuilt, and opens in ${previousRelease} again`, async () => {
+  it(`opens after ${lastRelease}, has its views rebuilt, and opens in ${lastRelease} again`, async () => {
     const ids: string[] = [];
     const addOrderAndReadAll = async (shop: Shop): Promise<void> => {
       ids.push(await shop.place({}));
       for (const id of ids) await untilStatus(shop, `/api/orders/${id}`, 'delivered');
     };
-    const old = await startWithOwnPostgres(unpackRelease(previousRelease));
+    const old = await startWithOwnPostgres(unpackRelease(lastRelease));
     await addOrderAndReadAll(old);
     await old.end('SIGTERM');
 
@@ -46,6 +52,6 @@ describe('The data directory of the embedded PostgreSQL', () => {
     await rebuildViews(shop);
     await shop.end('SIGTERM');
 
-    await addOrderAndReadAll(await startWithOwnPostgres(unpackRelease(previousRelease)));
+    await addOrderAndReadAll(await startWithOwnPostgres(unpackRelease(lastRelease)));
   });
 });

@@ -1,9 +1,0 @@
-import { previousRelease } from './dumps.js';
-import { erasureAfter, erasureOfReferences } from './erasure.js';
-import { itUpdates, useServers } from './support.js';
-
-describe('Erasure after an update', () => {
-  useServers();
-
-  itUpdates([erasureAfter(previousRelease), erasureOfReferences]);
-});

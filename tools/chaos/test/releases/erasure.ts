@@ -1,16 +1,16 @@
 import { randomUUID } from 'node:crypto';
 import { paymentResponse, serviceNames } from '@ordermill/contracts';
-import { eventually, repository, unpackRelease } from '@ordermill/testbed';
+import { eventually, lastRelease, repository, unpackRelease } from '@ordermill/testbed';
 import { expect } from 'chai';
-import { releasesSince, type ServerUrls } from './dumps.js';
+import { inherit, type Scenario, type ServerUrls } from './dumps.js';
 import { query } from './shop-scenario.js';
 import { type Shop, startShop, untilStatus } from './shop.js';
 import type { Update } from './support.js';
 
 const card = { creditCardDetails: { number: '5555555555554444', cvt: '123', expiry: '12/2099' } };
-export const address = { name: 'Zoelie', line1: '1 Zoelie Road', city: 'Zoelie', country: 'DE' };
+const address = { name: 'Zoelie', line1: '1 Zoelie Road', city: 'Zoelie', country: 'DE' };
 const order = { items: [{ name: 'Mug for Zoelie', price: 69, quantity: 3 }], description: 'test "Zoelie"' };
-export const details = {
+const details = {
   customer: { id: 'zoelie', email: 'zoelie@example.org', name: 'Zoelie' },
   shippingAddress: address,
   reference: 'Zoelie 1',
@@ -18,16 +18,23 @@ export const details = {
 };
 const personalData = /zoelie|4444\\?"/i;
 
+/** A customer whose personal data is stored in every way that the release has. */
+export const storedCustomer: Scenario<void> = {
+  name: 'customer',
+  leave: async (servers) => {
+    const env = { DATABASE_URL: servers.databaseUrl, DELIVERY_DELAY_MS: '3600000', AUTH_STATIC_TOKENS: 'token=zoelie:admin' };
+    const old = await startShop(unpackRelease(lastRelease), env);
+    await useShop(servers, old);
+    await old.end('SIGTERM');
+  },
+};
+
 /** The test that this version erases a customer whom a release has stored. */
 export const erasureAfter = (release: string): Update => ({
   title: `leaves nothing of a customer that ${release} has stored`,
   run: async (servers) => {
     const env = { DATABASE_URL: servers.databaseUrl, DELIVERY_DELAY_MS: '3600000' };
-    const old = await startShop(unpackRelease(release), { ...env, AUTH_STATIC_TOKENS: 'token=zoelie:admin' });
-    const refused = await useShop(servers, old);
-    // Earlier releases lack some of the routes and fields.
-    if (releasesSince('0.7.0').includes(release)) expect(refused).to.deep.equal([]);
-    await old.end('SIGTERM');
+    await inherit(storedCustomer, release, servers);
     const tables = (await findPersonalData(servers)).map((row) => row.split(' ', 2).join(' '));
     expect(tables).to.include.members(['order public.orders', 'payment eventing.event_log', 'event-store public.archive']);
 
@@ -39,16 +46,17 @@ export const erasureAfter = (release: string): Update => ({
   },
 });
 
-/** One customer is erased by 0.11.0, which kept the references that admins typed, and another by this version. */
+/**
+ * The paths of two payments on credit, of the customers `first` and `second`. Each has references that an admin typed: `Zoelie "Müller" 1`,
+ * which was withdrawn, `Zoelie "Müller" 2`, and the surplus `Zoelie 3`. 0.11.0 has erased the first customer, but kept those references.
+ */
+const typedReferences: Scenario<readonly string[]> = { name: 'typed-references' };
+
 export const erasureOfReferences: Update = {
   title: 'removes typed references, also from orders that were erased before, and records no transfer twice',
   run: async (servers) => {
     const env = { DATABASE_URL: servers.databaseUrl, PAYMENT_POLICY: 'credit-limit' };
-    const old = await startShop(unpackRelease('0.11.0'), env);
-    const paths = [await recordTransfers(old, 'first'), await recordTransfers(old, 'second')];
-    await erase(servers, old, 'first');
-    await old.end('SIGTERM');
-
+    const paths = await inherit(typedReferences, '0.11.0', servers);
     const shop = await startShop(repository, env);
     await erase(servers, shop, 'second');
     await eventually(async () => expect(await findPersonalData(servers)).to.deep.equal([]));
@@ -63,26 +71,6 @@ export const erasureOfReferences: Update = {
     }
     expect(await findPersonalData(servers)).to.deep.equal([]);
   },
-};
-
-/** Types every kind of reference for a new order on credit. Resolves with the path of its payment. */
-const recordTransfers = async (shop: Shop, customerId: string): Promise<string> => {
-  const id = await shop.place({ customer: { id: customerId } });
-  await untilStatus(shop, `/api/orders/${id}`, 'delivered');
-  const path = `/api/payments/${id}`;
-  const post = async (action: string, body: object): Promise<unknown> => {
-    const answer = await shop.call(`${path}/${action}`, body, randomUUID());
-    expect(answer.status, JSON.stringify(answer.body)).to.be.below(300);
-    return answer.body;
-  };
-  const recordSurplus = async (reference: string): Promise<string | undefined> =>
-    paymentResponse.parse(await post('surplus', { reference, amount: 5 })).refunds.at(-1)?.id;
-  await post('confirm', { reference: 'Zoelie "Müller" 1' });
-  await post('confirm/withdraw', {});
-  await post('confirm', { reference: 'Zoelie "Müller" 2' });
-  await post(`refunds/${await recordSurplus('Zoelie 3')}/confirm`, { reference: 'Zoelie 4' });
-  await post(`surplus/${await recordSurplus('Zoelie 5')}/withdraw`, {});
-  return path;
 };
 
 /** The rows of all tables that have personal data, each after the name of its table. */
@@ -101,17 +89,13 @@ export const findPersonalData = async (servers: ServerUrls): Promise<readonly st
   return found;
 };
 
-/** Stores personal data in every way that this release has. Resolves with the requests that it refused. */
-const useShop = async (servers: ServerUrls, shop: Shop): Promise<readonly string[]> => {
-  const refused: string[] = [];
+const useShop = async (servers: ServerUrls, shop: Shop): Promise<void> => {
   const post = async (path: string, body: object) => {
     const answer = await shop.call(path, body, randomUUID());
-    if (answer.status >= 300) refused.push(`${path} ${JSON.stringify(answer.body)}`);
+    expect(answer.status, `${path} ${JSON.stringify(answer.body)}`).to.be.below(300);
     return answer;
   };
-  const manual = { ...order, paymentMode: 'manual' };
-  const detailed = await post('/api/orders', { ...manual, ...details });
-  const { id } = (detailed.status === 201 ? detailed : await post('/api/orders', manual)).body;
+  const { id } = (await post('/api/orders', { ...order, paymentMode: 'manual', ...details })).body;
   await untilStatus(shop, `/api/payments/${id}`, 'pending');
   await post(`/api/orders/${id}/address`, { ...address, company: 'Zoelie Ltd', phone: 'Zoelie 2' });
   await post(`/api/orders/${id}/notes`, { text: 'Zoelie called.' });
@@ -128,7 +112,6 @@ const useShop = async (servers: ServerUrls, shop: Shop): Promise<readonly string
     `/api/orders/${(await post('/api/orders', { ...order, description: 'xxx Zoelie' })).body.id}`,
     'cancelled',
   );
-  return refused;
 };
 
 export const erase = (servers: ServerUrls, shop: Shop, userId: string) =>

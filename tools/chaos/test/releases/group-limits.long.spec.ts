@@ -1,8 +1,7 @@
 import type { GroupOptions } from '@ordermill/eventing';
-import { until } from '@ordermill/testbed';
+import { lastRelease, until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import type pg from 'pg';
-import { previousRelease } from './dumps.js';
 import { current, libraryOf, withPool } from './library-services.js';
 import { useServers } from './support.js';
 
@@ -66,8 +65,8 @@ describe('A group that two releases share', () => {
 
   for (const [limit, scenario] of Object.entries(scenarios))
     for (const [first, second] of [
-      [previousRelease, current],
-      [current, previousRelease],
+      [lastRelease, current],
+      [current, lastRelease],
     ] as const)
       it(`keeps its ${limit} when ${second} joins ${first}`, () =>
         withPool(servers.databaseUrl, async (pool) => {

@@ -1,14 +1,13 @@
 import { randomUUID } from 'node:crypto';
 import { untilWaiting } from '@ordermill/testbed/eventing';
-import { eventually, until } from '@ordermill/testbed';
+import { eventually, lastRelease, until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import type pg from 'pg';
-import { releasesSince, type Scenario } from './dumps.js';
+import type { Scenario } from './dumps.js';
 import {
   current,
   type Hold,
   startBilling,
-  startDepot,
   startJobQueue,
   startWorker,
   type Transport,
@@ -23,25 +22,19 @@ export const createEffects = 'create table effects (subject text, version text, 
 
 const defineScenario = <Notes>(
   name: string,
-  releases: readonly string[],
-  leave: (release: string, pool: pg.Pool, brokerUrl: string | undefined) => Promise<Notes>,
+  leave: (pool: pg.Pool, brokerUrl: string | undefined) => Promise<Notes>,
 ): Scenario<Notes> => ({
   name,
-  releases,
-  leave: (release, { databaseUrl, brokerUrl }) =>
+  leave: ({ databaseUrl, brokerUrl }) =>
     withPool(databaseUrl, async (pool) => {
       await pool.query(createEffects);
-      return leave(release, pool, brokerUrl);
+      return leave(pool, brokerUrl);
     }),
 });
 
-/** A handled event, a dead letter, a retry, an unpublished event and a timer. c1d40ef had no `createEventing`. */
-export const invoices = defineScenario('invoices', releasesSince('c1d40ef').slice(1), async (release, pool, brokerUrl) => {
-  // Earlier releases have no queues in PostgreSQL, so their events travel within the process.
-  const hasQueues = releasesSince('0.2.0').includes(release);
-  const broker = brokerUrl ?? (hasQueues ? 'postgres' : undefined);
-  // The test of replays needs a retention that is shorter than the default.
-  const old = await startBilling(release, pool, broker, { hasBugs: true, ...(release === '0.2.0' && { inboxMs: 2 * day }) });
+/** A handled event, a dead letter, a retry, an unpublished event and a timer. */
+export const invoices = defineScenario('invoices', async (pool, brokerUrl) => {
+  const old = await startBilling(lastRelease, pool, brokerUrl ?? 'postgres', { hasBugs: true });
   for (const subject of ['handled', 'parked']) await old.publish(subject);
   await untilHandled(pool, 'handled');
   if (brokerUrl) await untilWaiting(brokerUrl, 'ordermill.billing.dlq', 1);
@@ -57,19 +50,13 @@ export const invoices = defineScenario('invoices', releasesSince('c1d40ef').slic
   await old.schedule('timer');
 });
 
-export const halfDoneHandlers = defineScenario('half-done-handlers', ['dc502a1'], async (release, pool, brokerUrl) => {
-  const old = await startDepot(release, pool, brokerUrl);
-  const counts = [1, 2, 3].map((n) => ({ type: 'stock.counted', subject: 'tea', data: { n } }));
-  await old.database.transaction((tx) =>
-    old.eventing.publish(tx, [...counts, { type: 'parcel.packed', subject: 'tea', data: {} }]),
-  );
-  await eventually(() => expect(old.failed.size).to.equal(2));
-});
+/** Three ordered events of which the first has failed, and an event for which one of two handlers has committed. */
+export const halfDoneHandlers: Scenario<undefined> = { name: 'half-done-handlers' };
 
-export const waitingWork = defineScenario('waiting-work', releasesSince('0.2.0'), async (release, pool, brokerUrl) => {
+export const waitingWork = defineScenario('waiting-work', async (pool, brokerUrl) => {
   const transport = createTransport(brokerUrl);
   const hold: Hold = { prefix: undefined, failed: new Set() };
-  const old = await startWorker(release, pool, transport, hold);
+  const old = await startWorker(lastRelease, pool, transport, hold);
   const { held, early } = await leaveWork(pool, hold, old, current);
   await untilNextRun(pool);
   await old.eventing.stop();
@@ -79,10 +66,10 @@ export const waitingWork = defineScenario('waiting-work', releasesSince('0.2.0')
 });
 
 /** A finished job, a cancelled job, three postponed jobs of one group with different priorities, and a repeating timer. */
-export const jobs = defineScenario('jobs', releasesSince('0.3.0'), async (release, pool, brokerUrl) => {
+export const jobs = defineScenario('jobs', async (pool, brokerUrl) => {
   const transport = createTransport(brokerUrl);
   const hold: Hold = { prefix: 'held', failed: new Set() };
-  const old = await startJobQueue(release, pool, transport, hold);
+  const old = await startJobQueue(lastRelease, pool, transport, hold);
   await old.setRepeatingTimer();
   await old.addJob('done');
   await old.awaitJob('done');

@@ -70,18 +70,11 @@ export const startBilling = async (
   };
 };
 
-/** Starts an ordered consumer, and a consumer with two handlers that commit separately. In a release, both fail halfway. */
-export const startDepot = async (version: string, pool: pg.Pool, broker: string | undefined) => {
-  const { createEventing, fromPg } = await libraryOf(version);
-  const database = fromPg(pool);
-  const failed = new Set<string>();
-  const eventing = createEventing({ service: 'depot', database, broker, onError: () => undefined });
-  const write = async (tx: pg.PoolClient, name: string): Promise<void> => {
-    await tx.query('insert into effects values ($1, $2)', [name, version]);
-    if (version === current || !['second handler', 'stock 1'].includes(name)) return;
-    failed.add(name);
-    throw new Error('a bug of the old version');
-  };
+/** Starts an ordered consumer, and a consumer with two handlers that commit separately. */
+export const startDepot = async (pool: pg.Pool, broker: string | undefined): Promise<void> => {
+  const { createEventing, fromPg } = await libraryOf(current);
+  const eventing = createEventing({ service: 'depot', database: fromPg(pool), broker, onError: () => undefined });
+  const write = (tx: pg.PoolClient, name: string) => tx.query('insert into effects values ($1, $2)', [name, current]);
   const retry = { attempts: 1, delays: Array.from({ length: 100 }, () => 1_000) };
   eventing
     .consumer('stock', { ordered: true, retry })
@@ -91,7 +84,6 @@ export const startDepot = async (version: string, pool: pg.Pool, broker: string 
     labels.on('parcel.packed', (_, { transaction }) => transaction((tx) => write(tx, name)));
   instances.get(pool)?.push(eventing);
   await eventing.start();
-  return { database, eventing, failed };
 };
 
 /** Work whose name starts with `prefix` fails in every instance. `failed` has the names that did. */

@@ -2,10 +2,10 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { OperationsConsole, RabbitMqBroker } from '@ordermill/console';
-import { eventually } from '@ordermill/testbed';
+import { eventually, lastRelease } from '@ordermill/testbed';
 import { expect } from 'chai';
 import type pg from 'pg';
-import { inherit, previousRelease, type ServerUrls } from './dumps.js';
+import { inherit, releasesOf, type ServerUrls } from './dumps.js';
 import {
   createEffects,
   createTransport,
@@ -35,11 +35,11 @@ import type { Update } from './support.js';
 
 /** A test for each scenario that the release has. No two of them use the same queue. */
 export const libraryUpdatesFrom = (release: string): readonly Update[] => [
-  ...(invoices.releases.includes(release) ? [finishInvoices(release)] : []),
-  ...(halfDoneHandlers.releases.includes(release) ? [finishHandlers(release)] : []),
-  ...(waitingWork.releases.includes(release) ? [finishWaitingWork(release)] : []),
-  ...(jobs.releases.includes(release) ? [keepJobs(release)] : []),
-  ...(release === previousRelease ? [shareWaitingWork()] : []),
+  ...(releasesOf(invoices).includes(release) ? [finishInvoices(release)] : []),
+  ...(releasesOf(halfDoneHandlers).includes(release) ? [finishHandlers(release)] : []),
+  ...(releasesOf(waitingWork).includes(release) ? [finishWaitingWork(release)] : []),
+  ...(releasesOf(jobs).includes(release) ? [keepJobs(release)] : []),
+  ...(release === lastRelease ? [shareWaitingWork()] : []),
 ];
 
 const defineUpdate = (title: string, run: (pool: pg.Pool, urls: ServerUrls) => Promise<void>): Update => ({
@@ -75,7 +75,7 @@ const redriveInConsole = async ({ databaseUrl, brokerUrl }: ServerUrls): Promise
 const finishHandlers = (release: string) =>
   defineUpdate(`finishes the ordered events and the half-done handlers of ${release}`, async (pool, urls) => {
     await inherit(halfDoneHandlers, release, urls);
-    await startDepot(current, pool, urls.brokerUrl);
+    await startDepot(pool, urls.brokerUrl);
     await untilHandled(pool, 'first handler', 'second handler', 'stock 1', 'stock 2', 'stock 3');
     expect(await readEffects(pool, `subject like 'stock%'`)).to.deep.equal(['stock 1', 'stock 2', 'stock 3']);
   });
@@ -99,38 +99,35 @@ const finishWaitingWork = (release: string) =>
   });
 
 const shareWaitingWork = () =>
-  defineUpdate(
-    `shares every kind of waiting work with ${previousRelease}, takes it over, and hands it back`,
-    async (pool, urls) => {
-      const { hold, names, open, untilDone, changeTimers, expectCleanHistory } = trackWork(pool);
-      await pool.query(createEffects);
-      const transport = createTransport(urls.brokerUrl);
-      let earlier = await open(previousRelease, transport);
-      for (const version of [current, previousRelease]) {
-        const { held, early } = await leaveWork(pool, hold, earlier, version);
+  defineUpdate(`shares every kind of waiting work with ${lastRelease}, takes it over, and hands it back`, async (pool, urls) => {
+    const { hold, names, open, untilDone, changeTimers, expectCleanHistory } = trackWork(pool);
+    await pool.query(createEffects);
+    const transport = createTransport(urls.brokerUrl);
+    let earlier = await open(lastRelease, transport);
+    for (const version of [current, lastRelease]) {
+      const { held, early } = await leaveWork(pool, hold, earlier, version);
 
-        // Both run, and both add work.
-        const later = await open(version, transport);
-        const shared: string[] = [];
-        for (const [round, worker] of [later, earlier, later, earlier].entries())
-          shared.push(...(await worker.addWork(`beside ${version} ${round}`)));
-        await changeTimers(later, version);
-        // The ordered events wait behind the held ones of their subjects.
-        names.push(...shared.filter((name) => !name.includes('ordered')));
-        await untilDone();
+      // Both run, and both add work.
+      const later = await open(version, transport);
+      const shared: string[] = [];
+      for (const [round, worker] of [later, earlier, later, earlier].entries())
+        shared.push(...(await worker.addWork(`beside ${version} ${round}`)));
+      await changeTimers(later, version);
+      // The ordered events wait behind the held ones of their subjects.
+      names.push(...shared.filter((name) => !name.includes('ordered')));
+      await untilDone();
 
-        // The later instance is alone, and finishes everything.
-        await earlier.eventing.stop();
-        hold.prefix = undefined;
-        await later.publish('trip.requested', early);
-        const unseen = await earlier.addWork(`unseen by ${version}`);
-        names.push(...held, early, ...shared.filter((name) => name.includes('ordered')), ...unseen);
-        await Promise.all([untilDone(), untilNextRun(pool)]);
-        earlier = later;
-      }
-      await expectCleanHistory();
-    },
-  );
+      // The later instance is alone, and finishes everything.
+      await earlier.eventing.stop();
+      hold.prefix = undefined;
+      await later.publish('trip.requested', early);
+      const unseen = await earlier.addWork(`unseen by ${version}`);
+      names.push(...held, early, ...shared.filter((name) => name.includes('ordered')), ...unseen);
+      await Promise.all([untilDone(), untilNextRun(pool)]);
+      earlier = later;
+    }
+    await expectCleanHistory();
+  });
 
 const keepJobs = (release: string) =>
   defineUpdate(`keeps the groups, priorities, results, cancellations and repeating timers of ${release}`, async (pool, urls) => {

@@ -1,7 +1,7 @@
 import { withChannel } from '@ordermill/testbed/eventing';
-import { eventually } from '@ordermill/testbed';
+import { eventually, lastRelease } from '@ordermill/testbed';
 import { expect } from 'chai';
-import { inherit, olderReleases, previousRelease } from './dumps.js';
+import { inherit, releasesOf } from './dumps.js';
 import { createEffects, day, invoices, untilHandled, valuesOf } from './library-scenarios.js';
 import { current, startBilling, withPool } from './library-services.js';
 import { libraryUpdatesFrom } from './library-updates.js';
@@ -10,10 +10,10 @@ import { itUpdates, onRabbitmq, useServers } from './support.js';
 describe('createEventing after an update', () => {
   const servers = useServers();
 
-  itUpdates(libraryUpdatesFrom(previousRelease).map(onRabbitmq));
-  describe('on PostgreSQL', () => itUpdates([...olderReleases, previousRelease].flatMap(libraryUpdatesFrom)));
+  itUpdates(libraryUpdatesFrom(lastRelease).map(onRabbitmq));
+  describe('on PostgreSQL', () => itUpdates(releasesOf(invoices).flatMap(libraryUpdatesFrom)));
 
-  it(`takes over from the queues in memory that ${previousRelease} had by default, and hands back`, () =>
+  it(`takes over from the queues in memory that ${lastRelease} had by default, and hands back`, () =>
     withPool(servers.databaseUrl, async (pool) => {
       await pool.query(createEffects);
       const subjects: string[] = [];
@@ -21,8 +21,8 @@ describe('createEventing after an update', () => {
         subjects.push(`invoice ${subjects.length}`);
         await through.publish(`invoice ${subjects.length - 1}`);
       };
-      let earlier = await startBilling(previousRelease, pool, undefined);
-      for (const version of [current, previousRelease]) {
+      let earlier = await startBilling(lastRelease, pool, undefined);
+      for (const version of [current, lastRelease]) {
         const later = await startBilling(version, pool, undefined);
         for (const instance of [earlier, later]) await publish(instance);
         await Promise.all([earlier.eventing.stop(), publish(later)]);
@@ -43,7 +43,7 @@ describe('createEventing after an update', () => {
       expect(await replay(1)).to.include({ sent: 4 });
     }));
 
-  it(`keeps refused and held events while ${previousRelease} publishes and deletes old events`, () =>
+  it(`keeps refused and held events while ${lastRelease} publishes and deletes old events`, () =>
     withPool(servers.databaseUrl, (pool) =>
       withChannel(servers.brokerUrl, async (channel) => {
         const start = (version: string) => startBilling(version, pool, servers.brokerUrl);
@@ -61,7 +61,7 @@ describe('createEventing after an update', () => {
         await first.eventing.stop();
 
         await pool.query(`update eventing.event_log set appended_at = now() - interval '8 days'`);
-        const old = await start(previousRelease);
+        const old = await start(lastRelease);
         await old.publish('later');
         await untilHandled(pool, 'other', 'later');
         // Retention runs at each start.

@@ -1,7 +1,7 @@
-import { eventually, unpackRelease, until } from '@ordermill/testbed';
+import { eventually, lastRelease, unpackRelease, until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { createSharedDatabase, withServiceDatabase } from '../../src/stored-state.js';
-import { releasesSince, type ServerUrls } from './dumps.js';
+import type { Scenario, ServerUrls } from './dumps.js';
 import { type Shop, startShop, untilStatus } from './shop.js';
 
 export const card = { creditCardDetails: { number: '4242424242424242', cvt: '123', expiry: '12/2099' } };
@@ -19,9 +19,9 @@ const failWhen = (condition: string): string => `
   create trigger failure before insert on eventing.event_log for each row when (${condition}) execute function fail()`;
 
 /** Orders that are delivered, sent, unpaid, dead-lettered and being retried, and one whose event is not published yet. */
-const leaveOrders = async (checkout: string, servers: ServerUrls, DATABASE_LAYOUT: 'separate' | 'shared') => {
+const leaveOrders = async (servers: ServerUrls, DATABASE_LAYOUT: 'separate' | 'shared') => {
   const env = { DATABASE_URL: servers.databaseUrl, DATABASE_LAYOUT, AMQP_URL: servers.brokerUrl ?? '' };
-  const old = await startShop(checkout, { ...env, DELIVERY_DELAY_MS: '3600000' });
+  const old = await startShop(unpackRelease(lastRelease), { ...env, DELIVERY_DELAY_MS: '3600000' });
   const delivered = await deliverOrders(servers, old);
   await query(servers, 'payment', failWhen(DATABASE_LAYOUT === 'shared' ? `new.service = 'payment'` : 'true'));
   const [sent, unpaid, parked] = [
@@ -42,31 +42,25 @@ const leaveOrders = async (checkout: string, servers: ServerUrls, DATABASE_LAYOU
   return { delivered, sent, unpaid, parked, retried, before };
 };
 
-export const unfinishedOrders = {
+export interface ShopScenario extends Scenario<Awaited<ReturnType<typeof leaveOrders>>> {
+  readonly layout: 'separate' | 'shared';
+}
+
+export const unfinishedOrders: ShopScenario = {
   name: 'shop',
   layout: 'separate',
-  releases: releasesSince('c1d40ef'),
-  leave: (release: string, servers: ServerUrls) => leaveOrders(unpackRelease(release), servers, 'separate'),
+  leave: (servers) => leaveOrders(servers, 'separate'),
 };
 
 /** The same orders in one database. */
-export const unfinishedSharedOrders = {
+export const unfinishedSharedOrders: ShopScenario = {
   name: 'shared-shop',
   layout: 'shared',
-  releases: releasesSince('0.8.0'),
-  leave: async (release: string, servers: ServerUrls) => {
-    const databaseUrl = await createSharedDatabase(servers.databaseUrl);
-    return leaveOrders(unpackRelease(release), { ...servers, databaseUrl }, 'shared');
-  },
+  leave: async (servers) => leaveOrders({ ...servers, databaseUrl: await createSharedDatabase(servers.databaseUrl) }, 'shared'),
 };
 
-/** A further dump of one database, which a commit before 0.8.0 wrote. No record can write it again. */
-export const earlySharedOrders = {
-  ...unfinishedSharedOrders,
-  name: 'early-shared-shop',
-  releases: ['0.8.0'],
-  leave: () => Promise.reject(new Error('The dump early-shared-shop of 0.8.0 is missing. Restore it from Git.')),
-};
+/** A further dump of one database, which a commit before 0.8.0 wrote. */
+export const earlySharedOrders: ShopScenario = { name: 'early-shared-shop', layout: 'shared' };
 
 export const query = <Row extends object>({ databaseUrl }: ServerUrls, service: string, sql: string): Promise<readonly Row[]> =>
   withServiceDatabase(databaseUrl, service, async (client) => (await client.query<Row>(sql)).rows);
@@ -79,7 +73,7 @@ export const untilFound = (servers: ServerUrls, service: string, sql: string) =>
   );
 
 /** Kills the shop while the statement of a request waits. The statement then commits an event that no process has published. */
-export const killDuring = (servers: ServerUrls, shop: Shop, service: string, type: string, request: () => Promise<unknown>) =>
+const killDuring = (servers: ServerUrls, shop: Shop, service: string, type: string, request: () => Promise<unknown>) =>
   withServiceDatabase(servers.databaseUrl, service, async (client) => {
     await client.query(`
         select pg_advisory_lock(1);

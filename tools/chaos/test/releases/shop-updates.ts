@@ -5,14 +5,14 @@ import { checkServices, type Finding } from '../../src/checks.js';
 import { deliveredWithVoucher } from '../../src/histories.js';
 import { readArchive, readServices, sharedUrlOf } from '../../src/stored-state.js';
 import { inherit, type ServerUrls } from './dumps.js';
-import { card, query, skipDeliveryDelay, type unfinishedOrders } from './shop-scenario.js';
+import { card, query, type ShopScenario, skipDeliveryDelay } from './shop-scenario.js';
 import { redrive, type Shop, startShop } from './shop.js';
 import type { Update } from './support.js';
 
 const paidByCard = { ...deliveredWithVoucher, payment: ['payment.requested', 'payment.attempted', 'payment.confirmed'] };
 
 /** The test that this version finishes the orders of a release. */
-export const shopUpdateFrom = (scenario: typeof unfinishedOrders, release: string): Update => {
+export const shopUpdateFrom = (scenario: ShopScenario, release: string): Update => {
   const isShared = scenario.layout === 'shared';
   const shopName = isShared ? `${release} in one database (${scenario.name})` : release;
   return {

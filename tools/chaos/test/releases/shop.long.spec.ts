@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
-import { eventually, mainOf, repository, startProgram, unpackRelease } from '@ordermill/testbed';
+import { eventually, lastRelease, mainOf, repository, startProgram, unpackRelease } from '@ordermill/testbed';
 import { expect } from 'chai';
-import { inherit, previousRelease } from './dumps.js';
+import { inherit, releasesOf } from './dumps.js';
 import { card, earlySharedOrders, mugs, query, unfinishedOrders, unfinishedSharedOrders } from './shop-scenario.js';
 import { rebuildViews, shopUpdateFrom, untilDelivered } from './shop-updates.js';
 import { type Shop, startShop, untilStatus } from './shop.js';
@@ -10,17 +10,14 @@ import { itUpdates, onRabbitmq, useServers } from './support.js';
 describe('The shop after an update', () => {
   const servers = useServers();
   const fromDumps = [unfinishedOrders, unfinishedSharedOrders, earlySharedOrders].flatMap((scenario) =>
-    scenario.releases.map((release) => shopUpdateFrom(scenario, release)),
+    releasesOf(scenario).map((release) => shopUpdateFrom(scenario, release)),
   );
 
-  itUpdates([onRabbitmq(shopUpdateFrom(unfinishedOrders, previousRelease)), ...fromDumps]);
+  itUpdates([onRabbitmq(shopUpdateFrom(unfinishedOrders, lastRelease)), ...fromDumps]);
 
   it('rebuilds the orders of 0.4.0, and empties the columns in which that release kept what it searched', async () => {
     const withoutBroker = { databaseUrl: servers.databaseUrl };
-    await inherit(unfinishedOrders, '0.4.0', withoutBroker);
-    const old = await startShop(unpackRelease('0.4.0'), { DATABASE_URL: servers.databaseUrl });
-    await old.place({ reference: 'WEB-1', customer: { id: 'ada', email: 'ada@example.com', name: 'Ada' } });
-    await old.end('SIGTERM');
+    await inherit({ name: 'searched-order' }, '0.4.0', withoutBroker);
     const readSearched = () =>
       query(
         withoutBroker,
@@ -34,7 +31,7 @@ describe('The shop after an update', () => {
     expect(await readSearched()).to.deep.equal([{ count: 0 }]);
   });
 
-  it(`migrates while ${previousRelease} runs, works beside it, and can go back to it`, async () => {
+  it(`migrates while ${lastRelease} runs, works beside it, and can go back to it`, async () => {
     const env = { DATABASE_URL: servers.databaseUrl, AMQP_URL: servers.brokerUrl, IDEMPOTENCY_SECRET: 'the same for both' };
     const accepted: string[] = [];
     const order = async (placing: Shop, paying: Shop): Promise<void> => {
@@ -46,14 +43,14 @@ describe('The shop after an update', () => {
       await untilStatus(paying, `/api/payments/${body.id}`, 'pending');
       expect(await paying.call(`/api/payments/pay/${body.id}`, card)).to.include({ status: 200 });
     };
-    const old = await startShop(unpackRelease(previousRelease), env);
+    const old = await startShop(unpackRelease(lastRelease), env);
     await order(old, old);
     expect(await startProgram(mainOf('order-service'), env, ['--migrate']).exited).to.equal(0);
     const [shop] = await Promise.all([startShop(repository, env), order(old, old)]);
     await Promise.all([order(old, shop), order(shop, old)]);
     await old.end('SIGTERM');
     await order(shop, shop);
-    const back = await startShop(unpackRelease(previousRelease), env);
+    const back = await startShop(unpackRelease(lastRelease), env);
     await order(back, shop);
     await shop.end('SIGKILL');
     await order(back, back);
@@ -61,9 +58,9 @@ describe('The shop after an update', () => {
     expect((await back.call('/api/ops/dead-letters')).body.data).to.deep.equal([]);
   });
 
-  it(`continues the orders, parcels and returns that ${previousRelease} changes beside it`, async () => {
+  it(`continues the orders, parcels and returns that ${lastRelease} changes beside it`, async () => {
     const env = { DATABASE_URL: servers.databaseUrl, AMQP_URL: servers.brokerUrl, FULFILMENT: 'manual' };
-    const old = await startShop(unpackRelease(previousRelease), env);
+    const old = await startShop(unpackRelease(lastRelease), env);
     const shop = await startShop(repository, env);
     const path = `/api/orders/${await shop.place({ items: mugs })}`;
     await untilStatus(shop, path, 'confirmed');

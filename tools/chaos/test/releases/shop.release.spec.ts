@@ -1,23 +1,25 @@
 import { randomUUID } from 'node:crypto';
-import { eventually, repository, unpackRelease } from '@ordermill/testbed';
+import { eventually, repository } from '@ordermill/testbed';
 import { expect } from 'chai';
-import { olderReleases } from './dumps.js';
-import { card, killDuring, unfinishedOrders, unfinishedSharedOrders, untilFound } from './shop-scenario.js';
+import { inherit, releasesOf, type Scenario } from './dumps.js';
+import { card, unfinishedOrders, unfinishedSharedOrders, untilFound } from './shop-scenario.js';
 import { shopUpdateFrom } from './shop-updates.js';
 import { type Shop, startShop, untilStatus } from './shop.js';
 import { itUpdates, onRabbitmq, useServers } from './support.js';
 
+/** Two orders that a till has paid through the archive. The shop was killed before it applied the second payment. */
+const tillPayments: Scenario<{ applied: string; stored: string }> = { name: 'till-payments' };
+
 describe('The shop after an update', () => {
   const servers = useServers();
 
-  // A dump has no messages of RabbitMQ, so these tests have to run each release. They run one at a time, because all shops use the same queues.
-  for (const release of olderReleases) itUpdates([onRabbitmq(shopUpdateFrom(unfinishedOrders, release))]);
-  for (const release of unfinishedSharedOrders.releases) itUpdates([onRabbitmq(shopUpdateFrom(unfinishedSharedOrders, release))]);
+  // They run one at a time, because all shops use the same queues.
+  for (const scenario of [unfinishedOrders, unfinishedSharedOrders])
+    for (const release of releasesOf(scenario)) itUpdates([onRabbitmq(shopUpdateFrom(scenario, release))]);
 
   it('reports a payment of a till that c1d40ef did not apply, until it is recorded', async () => {
     const env = { DATABASE_URL: servers.databaseUrl };
-    const old = await startShop(unpackRelease('c1d40ef'), env);
-    const [applied, stored] = [await old.place({ paymentMode: 'manual' }), await old.place({ paymentMode: 'manual' })];
+    const { applied, stored } = await inherit(tillPayments, 'c1d40ef', { databaseUrl: servers.databaseUrl });
     const decision = { policy: 'till', reason: 'cash', seed: null };
     const data = { userId: 'ada', amount: '207.00', currency: 'EUR', decision, attemptId: null, reference: null };
     const pay = (shop: Shop, subject: string) =>
@@ -35,10 +37,6 @@ describe('The shop after an update', () => {
         'event-store',
         `select from archive where subject = '${id}' and source = '/payment' and type = 'payment.confirmed'`,
       );
-    await untilStatus(old, `/api/payments/${stored}`, 'pending');
-    expect(await pay(old, applied)).to.include({ status: 201 });
-    await untilRecorded(applied);
-    await killDuring(servers, old, 'event-store', 'payment.confirmed', () => pay(old, stored));
 
     const shop = await startShop(repository, env);
     await eventually(() => expect(shop.output()).to.include(`POST /api/payments/${stored}/confirm`));
@@ -53,7 +51,5 @@ describe('The shop after an update', () => {
     const restarted = await startShop(repository, env);
     await restarted.end('SIGTERM');
     expect(restarted.output()).to.not.include('was not applied');
-    // As tools/releases/dc502a1/upgrading.md says, there is no way back to c1d40ef.
-    expect(await startShop(unpackRelease('c1d40ef'), env).catch(String)).to.include('already exists');
   });
 });

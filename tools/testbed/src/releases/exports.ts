@@ -1,5 +1,5 @@
 import ts from 'typescript';
-import { TypeComparison } from './type-comparison.js';
+import { type IsShown, TypeComparison } from './type-comparison.js';
 
 type Entries = ReadonlyMap<string, string>;
 
@@ -10,16 +10,9 @@ export interface ExportBreaks {
   readonly changed: readonly string[];
 }
 
-/**
- * Loads the current version and the releases, each given as its declaration files by entry, and returns a function that compares one of those
- * releases with the current version. All share one TypeScript program, so the current types and those of dependencies are loaded only once.
- */
-export const prepareComparison = (current: Entries, releases: readonly Entries[]): ((released: Entries) => ExportBreaks) => {
-  const program = programOf([current, ...releases].flatMap((entries) => [...entries.values()]));
-  return (released) => compareExports(program, released, current);
-};
-
-const compareExports = (program: ts.Program, released: Entries, current: Entries): ExportBreaks => {
+/** Compares the names that a release's manual shows with the current version. Each version is given as its declaration files by entry. */
+export const compareExports = (released: Entries, current: Entries, isShown: IsShown): ExportBreaks => {
+  const program = programOf([...current.values(), ...released.values()]);
   const checker = program.getTypeChecker();
   const exportsOf = (file = ''): ReadonlyMap<string, ts.Symbol> => {
     const source = program.getSourceFile(file);
@@ -28,12 +21,13 @@ const compareExports = (program: ts.Program, released: Entries, current: Entries
     const targetOf = (symbol: ts.Symbol) => (symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol);
     return new Map((module ? checker.getExportsOfModule(module) : []).map((symbol) => [symbol.name, targetOf(symbol)]));
   };
-  const comparison = new TypeComparison(checker);
+  const comparison = new TypeComparison(checker, isShown);
   const removed: string[] = [];
   const changed: string[] = [];
   for (const [entry, file] of released) {
     const present = exportsOf(current.get(entry));
     for (const [name, old] of exportsOf(file)) {
+      if (!isShown(name)) continue;
       const now = present.get(name);
       if (now) changed.push(...comparison.ofExport(old, now).map((what) => `${entry} ${name}${what}`));
       else removed.push(`${entry} ${name}`);

@@ -7,17 +7,18 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
+  rmSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { guard } from '../guard.js';
 
 export const repository = fileURLToPath(new URL('../../../../../', import.meta.url));
 
-/** Has one folder for each release, with its record, its dumps and its page on upgrading, and the checksums of the records. */
+/** Has one folder for each release, with its dumps and its page on upgrading. That of the last release also has its record. */
 export const recordsDirectory = join(repository, 'tools/releases');
 
 const checksums = 'SHA256SUMS';
@@ -36,31 +37,38 @@ const readStored = (path: string): Buffer => {
   return isText(path) ? gunzipSync(stored) : stored;
 };
 
-/** The text of a file in the record of a release, such as `openapi.json`. */
+/** The text of a file of a release, such as `openapi.json` or `dumps/shop.sql`. */
 export const readRecord = (release: string, name: string): string => readStored(join(recordsDirectory, release, name)).toString();
 
-/** Adds the record of a release. Throws if the release has one. */
-export const addRecord = (directory: string, release: string, files: Readonly<Record<string, string | Buffer>>): void => {
-  if (!/^\w[\w.+-]*$/.test(release)) throw new Error(`"${release}" is not a version or a commit`);
-  if (existsSync(join(directory, release)) || listedIn(directory).some((line) => line.includes(`  ${release}/`)))
-    throw new Error(`The release ${release} has a record, which never changes. Raise the version first.`);
-  mkdirSync(join(directory, release), { recursive: true });
-  for (const [name, content] of Object.entries(files)) {
-    writeStored(join(directory, release, name), content);
-    appendFileSync(join(directory, checksums), `${checksumOf(directory, `${release}/${name}`)}\n`);
-  }
+/** Adds a file, given as `RELEASE/NAME`, and its checksum. */
+export const addFile = (directory: string, path: string, content: string | Buffer): void => {
+  mkdirSync(dirname(join(directory, path)), { recursive: true });
+  writeStored(join(directory, path), content);
+  appendFileSync(join(directory, checksums), `${checksumOf(directory, path)}\n`);
 };
 
-/**
- * The stored files that were changed, added or removed after their release. The dumps and the page on upgrading are no part of a record,
- * because dumps follow their scenarios, and the page is written once the next release exists.
- */
+/** Adds the record of a release, and deletes that of the release before. Throws if the release is known already. */
+export const addRecord = (directory: string, release: string, files: Readonly<Record<string, string | Buffer>>): void => {
+  if (!/^\w[\w.+-]*$/.test(release)) throw new Error(`"${release}" is not a version or a commit`);
+  const lines = listedIn(directory);
+  if (existsSync(join(directory, release)) || lines.some((line) => line.includes(`  ${release}/`)))
+    throw new Error(`The release ${release} has a record, which never changes. Raise the version first.`);
+  const dumps = lines.filter((line) => line.includes('/dumps/'));
+  for (const path of lines.filter((line) => !dumps.includes(line)).map(pathIn)) {
+    if (!dumps.some((line) => line.includes(`  ${dirname(path)}/`)))
+      throw new Error(`Write the dumps of ${dirname(path)} first, because that needs its record. See tools/releases/README.md.`);
+    rmSync(join(directory, storedPathOf(path)));
+  }
+  writeFileSync(join(directory, checksums), dumps.map((line) => `${line}\n`).join(''));
+  for (const [name, content] of Object.entries(files)) addFile(directory, `${release}/${name}`, content);
+};
+
+/** The stored files that were changed, added or removed without their checksum. A page on upgrading has none, because it may be corrected. */
 export const changedRecords = (directory: string): readonly string[] => {
   const listed = new Map(listedIn(directory).map((line) => [storedPathOf(pathIn(line)), line]));
-  const found = readdirSync(directory, { withFileTypes: true })
-    .filter((entry) => entry.isDirectory())
-    .flatMap(({ name }) => readdirSync(join(directory, name)).map((file) => `${name}/${file}`))
-    .filter((path) => !path.endsWith('/dumps') && !path.endsWith('/upgrading.md'));
+  const found = readdirSync(directory, { recursive: true, encoding: 'utf8' }).filter(
+    (path) => path.includes('/') && !path.endsWith('/dumps') && !path.endsWith('/upgrading.md'),
+  );
   const isAsReleased = (path: string): boolean => {
     const line = listed.get(path);
     return line !== undefined && found.includes(path) && line === checksumOf(directory, pathIn(line));
@@ -68,7 +76,7 @@ export const changedRecords = (directory: string): readonly string[] => {
   return [...new Set([...listed.keys(), ...found])].filter((path) => !isAsReleased(path));
 };
 
-/** The releases whose record has this file, oldest first. */
+/** The releases that have this file, oldest first. */
 export const releasesWith = (file: string): readonly string[] =>
   listedIn(recordsDirectory)
     .map(pathIn)
@@ -85,6 +93,9 @@ const checksumOf = (directory: string, path: string): string => {
   const content = readStored(join(directory, path));
   return `${createHash('sha256').update(content).digest('hex')}  ${path}`;
 };
+
+/** The only release that has a record, and whose instances may run beside this version. */
+export const lastRelease: string = releasesWith(archiveName).at(-1) ?? '';
 
 const unpacked = new Map<string, string>();
 

@@ -12,19 +12,8 @@ const anything = TypeFlags.Any | TypeFlags.Unknown;
 // A generic type can expand for ever.
 const deepest = 24;
 
-/** Members that may change, by the name of their class. They expose the fragments of the queue's SQL by accident, and were never documented. */
-const exemptMembers: ReadonlyMap<string | undefined, readonly string[]> = new Map([
-  ['Timers', ['store', 'options.table', 'options.createStore', 'options.condition']],
-  ['ServiceRuntime', ['queueTables', 'parts']],
-]);
-
-/** Members that no manual or example has shown, and that have changed or gone. They are part of many types, so they are exempt in all. */
-const undocumentedMembers: ReadonlySet<string> = new Set([
-  'claimLapsed',
-  'precedence',
-  'slowsDownAfterFailures',
-  'throttleAfter',
-]);
+/** Whether the release's manual shows an export, a member, or a constructor as `new NAME`. Everything else may change. */
+export type IsShown = (name: string) => boolean;
 
 /**
  * Finds the changes of a type that break programs. Assignability cannot tell: it refuses additions (a method of a class, a case of a union), and
@@ -34,7 +23,10 @@ export class TypeComparison {
   private readonly known = { gets: new Map<ts.Type, Map<ts.Type, Breaks>>(), gives: new Map<ts.Type, Map<ts.Type, Breaks>>() };
   private depth = 0;
 
-  constructor(private readonly checker: ts.TypeChecker) {}
+  constructor(
+    private readonly checker: ts.TypeChecker,
+    private readonly isShown: IsShown,
+  ) {}
 
   ofExport(old: ts.Symbol, now: ts.Symbol): Breaks {
     const { checker } = this;
@@ -83,7 +75,7 @@ export class TypeComparison {
     }
     if (old.flags & TypeFlags.Instantiable && checker.typeToString(old) === checker.typeToString(now)) return [];
     if (isSameCondition(old, now)) return [];
-    if (isObject(old) && isObject(now)) return this.ofObjects(old, now, role, exemptMembers.get(old.getSymbol()?.name));
+    if (isObject(old) && isObject(now)) return this.ofObjects(old, now, role);
     return checker.isTypeAssignableTo(from, to) ? [] : this.other(old, now);
   }
 
@@ -104,7 +96,7 @@ export class TypeComparison {
       });
   }
 
-  private ofObjects(old: ts.Type, now: ts.Type, role: Role, exempt: readonly string[] = []): Breaks {
+  private ofObjects(old: ts.Type, now: ts.Type, role: Role): Breaks {
     const { checker } = this;
     if (old.getProperty('_zod')) return this.ofSchemas(old, now, role);
     if (checker.isArrayLikeType(old) && checker.isArrayLikeType(now)) return this.ofIndexes(old, now, role);
@@ -124,11 +116,16 @@ export class TypeComparison {
     const added = membersOf(now).filter(
       (member) => (isWidened || isGiven(member)) && !isOptional(member) && !old.getProperty(member.name),
     );
+    const calls = this.isShown(`new ${old.getSymbol()?.name}`)
+      ? [SignatureKind.Call, SignatureKind.Construct]
+      : [SignatureKind.Call];
     return [
       ...added.map(({ name }) => `.${name}: required now`),
-      ...kept.flatMap((member) => this.ofMember(old, now, member.name, isGiven(member) ? 'gives' : 'gets', exempt)),
+      ...kept
+        .filter(({ name }) => this.isShown(name))
+        .flatMap((member) => this.ofMember(old, now, member.name, isGiven(member) ? 'gives' : 'gets')),
       ...this.ofIndexes(old, now, role),
-      ...[SignatureKind.Call, SignatureKind.Construct].flatMap((kind) =>
+      ...calls.flatMap((kind) =>
         checker.getSignaturesOfType(old, kind).flatMap((signature) => {
           const overloads = checker.getSignaturesOfType(now, kind).map((each) => this.ofSignatures(signature, each, role));
           return overloads.toSorted((a, b) => a.length - b.length)[0] ?? [': cannot be called'];
@@ -144,16 +141,11 @@ export class TypeComparison {
     return [...this.ofMember(old, now, '_output', role), ...(hasFields ? this.ofMember(old, now, 'shape', role) : [])];
   }
 
-  private ofMember(old: ts.Type, now: ts.Type, name: string, role: Role, exempt: readonly string[] = []): Breaks {
+  private ofMember(old: ts.Type, now: ts.Type, name: string, role: Role): Breaks {
     const [before, after] = [old.getProperty(name), now.getProperty(name)];
-    if (!before || exempt.includes(name) || undocumentedMembers.has(name)) return [];
+    if (!before) return [];
     if (!after || has(after, ModifierFlags.Private)) return [`.${name}: removed`];
-    const oldType = this.checker.getTypeOfSymbol(before);
-    const newType = this.checker.getTypeOfSymbol(after);
-    const exemptInside = exempt.filter((path) => path.startsWith(`${name}.`)).map((path) => path.slice(name.length + 1));
-    // This bypasses the cache, because the exemption does not apply to other uses of the member's type.
-    if (exemptInside.length > 0) return this.ofObjects(oldType, newType, role, exemptInside).map((what) => `.${name}${what}`);
-    return this.compare(oldType, newType, role, `.${name}`);
+    return this.compare(this.checker.getTypeOfSymbol(before), this.checker.getTypeOfSymbol(after), role, `.${name}`);
   }
 
   private ofIndexes(old: ts.Type, now: ts.Type, role: Role): Breaks {

@@ -1,47 +1,68 @@
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { archiveOf, entriesOf } from '../../src/releases/checkout.js';
-import { type ExportBreaks, prepareComparison } from '../../src/releases/exports.js';
-import { releasesWith, repository, unpack, unpackRelease } from '../../src/releases/records.js';
+import { compareExports } from '../../src/releases/exports.js';
+import { type Manual, namesShownIn, programsIn } from '../../src/releases/manual.js';
+import { lastRelease, readRecord, repository, unpack, unpackRelease } from '../../src/releases/records.js';
+import { compile, type CompileError, scope } from '../support/example-code.js';
 
-/** Changes to what no manual or example has shown. */
-const undocumented = [
-  /^@ordermill\/eventing upcast\(definition\)/,
-  /^@ordermill\/eventing\/internal (PrecedenceOptions\.|.*\.batchBy: removed$)/,
-  /^@ordermill\/event-store-core eventStoreModule\.\w+\(settings\)/,
+const manual = JSON.parse(readRecord(lastRelease, 'manual.json')) as Manual;
+
+/** The entries that users import. The others serve the packages that are released together, or their tests. */
+const forUsers =
+  /^@ordermill\/(?!gateway|http-kit|webhook|eventing\/testing)[^/]+(?:\/(?!internal|event-sourcing|operations|library|cli)\w+)?$/;
+
+/** Changes to names that occur in the manual. */
+const allowed = [
+  // There, these words mean something else.
+  '@ordermill/eventing Consumer',
+  '@ordermill/eventing Message',
+  // Only named as what runs by default.
+  '@ordermill/order-core PostgresTimeline',
+  '@ordermill/order-core GuardedOrderPolicy.checkOrder: removed',
+  '@ordermill/order-core GuardedOrderPolicy.checkAddress: removed',
+  // The change log has the step for a team's own repository.
+  '@ordermill/order-core OrderRepository.read: required now',
+  '@ordermill/payment-core PaymentRepository.inOwnTransaction: required now',
+  '@ordermill/voucher-core VoucherRepository.read: required now',
 ];
 
+/** A program gives `wire` to `extendService`. Only the service itself calls that of a module, with the settings that it has read. */
+const callsWire = /^\S+ \w+Module\.wire\(settings\)/;
+
+/** Examples keep their folders. A code block is often a fragment, so it gets the usual variables, and may have errors with any version. */
+const programs = new Map([
+  ['released/package.json', '{ "type": "module" }'],
+  ...Object.entries(manual).flatMap(([path, text]): [string, string][] =>
+    path.endsWith('.md')
+      ? programsIn(text).map((code, index) => [`released/${path}.${index}.ts`, `${code}\n${scope}`])
+      : [[`released/${path}`, text]],
+  ),
+]);
+
+const placeOf = ({ file, position, code }: CompileError): string => `${file} ${position} ${code}`;
+
 describe('This version', () => {
-  const releases = releasesWith('usage.txt');
-  let breaksSince: (release: string) => ExportBreaks;
-
-  before(() => {
-    const entriesIn = (release: string) => entriesOf(unpackRelease(release));
-    const compare = prepareComparison(entriesOf(repository), releases.map(entriesIn));
-    breaksSince = (release) => compare(entriesIn(release));
-  });
-
   it('can be loaded from the record that its release would write', () => {
     execFileSync(process.execPath, [join(unpack(archiveOf(repository)), 'packages/standalone/dist/src/index.js')]);
   });
 
-  for (const release of releases.filter((name) => name !== 'c1d40ef'))
-    it(`exports the names of ${release}, with compatible types`, () => {
-      const { removed, changed } = breaksSince(release);
-      const documented = changed.filter((change) => !undocumented.some((pattern) => pattern.test(change)));
-      expect({ removed, changed: documented }).to.deep.equal({ removed: [], changed: [] });
-    });
+  it(`exports the names that the manual of ${lastRelease} shows, with compatible types`, () => {
+    const shown = namesShownIn(manual);
+    expect([...shown]).to.include.members(['createEventing', 'extendService', 'new PermanentError']);
+    const released = new Map([...entriesOf(unpackRelease(lastRelease))].filter(([entry]) => forUsers.test(entry)));
+    const { removed, changed } = compareExports(released, entriesOf(repository), (name) => shown.has(name));
+    expect([...removed, ...changed.filter((change) => !callsWire.test(change))]).to.have.members(allowed);
+  });
 
-  // 7b4b303 broke programs of c1d40ef, and no version can have the types of both.
-  it('exports the names of c1d40ef, but those that tools/releases/c1d40ef/upgrading.md replaces', () => {
-    const guide = readFileSync(join(repository, 'tools/releases/c1d40ef/upgrading.md'), 'utf8');
-    const table = /These have no alias:\n\n(.+?)\n\n/s.exec(guide)?.[1] ?? '';
-    const replaced = table.split('\n').flatMap((row) => {
-      const [, entry = '', names = ''] = row.split('|');
-      return [...names.matchAll(/`(\w+)`/g)].map(([, name]) => `@ordermill/${entry.trim()} ${name}`);
-    });
-    expect(breaksSince('c1d40ef').removed).to.have.members(replaced);
+  it(`compiles the examples and the guides' code of ${lastRelease}`, () => {
+    // This one must fail, or the types were not really checked.
+    const wrong = ['released/wrong.ts', `await eventing.resume(7);\n${scope}`] as const;
+    const known = new Set(compile(unpackRelease(lastRelease), programs).map(placeOf));
+    const added = compile(repository, new Map([...programs, wrong])).filter((error) => !known.has(placeOf(error)));
+    expect(added.map(({ file, message }) => `${file}: ${message}`)).to.deep.equal([
+      "released/wrong.ts: Argument of type 'number' is not assignable to parameter of type 'string'.",
+    ]);
   });
 });

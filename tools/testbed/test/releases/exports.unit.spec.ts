@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { prepareComparison } from '../../src/releases/exports.js';
+import { compareExports } from '../../src/releases/exports.js';
 import { repository } from '../../src/releases/records.js';
 
 type Changes = Readonly<Record<string, readonly [released: string, current: string]>>;
@@ -39,16 +39,12 @@ const breaking: Changes = {
   'a new abstract method': ['abstract class A {}', 'abstract class A { abstract f(): void }'],
   'a removed case': ['type A = { type: "a" } | { type: "b" }', 'type A = { type: "a" } | { type: "c" }'],
   'another field of a schema': ['const a: z.ZodObject<{ b: z.ZodString }>', 'const a: z.ZodObject<{ b: z.ZodNumber }>'],
-  'a removed store of a class other than Timers': ['class A { store: 1 }', 'class A {}'],
-  'a removed option of Timers other than table': ['class Timers { options: { store: 1 } }', 'class Timers { options: {} }'],
-  'a removed table where the options of Timers are used again': [
-    'class Timers { options: { table: 1 }; other: Timers["options"] }',
-    'class Timers { options: {}; other: Timers["options"] }',
-  ],
 };
 
 const harmless: Changes = {
-  'Timers without store and options.table': ['class Timers { store: 1; options: { table: 1 } }', 'class Timers { options: {} }'],
+  'a removed export that the manual does not show': ['const hidden: 1', 'const a: 1'],
+  'a removed member that the manual does not show': ['class A { hidden: 1 }', 'class A {}'],
+  'another constructor that the manual does not call': ['class B { constructor(a: 1) }', 'class B { constructor(a: 2) }'],
   'an optional argument': ['function f(): void', 'function f(a?: string): void'],
   'a wider argument': ['function f(a: string): void', 'function f(a: string | string[]): void'],
   'an argument that needs only a part of its class': [
@@ -82,9 +78,7 @@ describe('The comparison of exports', () => {
           return [`[${name}]`, file];
         }),
       );
-    const released = entriesOf(0);
-    const compare = prepareComparison(entriesOf(1), [released]);
-    const { removed, changed } = compare(released);
+    const { removed, changed } = compareExports(entriesOf(0), entriesOf(1), (name) => !['hidden', 'new B'].includes(name));
     breaks = [...removed, ...changed];
     rmSync(directory, { recursive: true });
   });

@@ -1,9 +1,9 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { expect } from 'chai';
-import { addRecord, changedRecords, recordsDirectory, releasesWith } from '../../src/releases/records.js';
+import { addFile, addRecord, changedRecords, recordsDirectory, releasesWith } from '../../src/releases/records.js';
 
 describe('Records of releases', () => {
   let directory: string;
@@ -14,8 +14,9 @@ describe('Records of releases', () => {
   afterEach(() => rmSync(directory, { recursive: true }));
 
   it('are as they were released', () => {
-    expect(releasesWith('usage.txt')).to.include.members([
+    expect(releasesWith('dumps/shop.sql')).to.include.members([
       'c1d40ef',
+      'f4d1485',
       '7b4b303',
       'dc502a1',
       '0.2.0',
@@ -32,9 +33,12 @@ describe('Records of releases', () => {
     expect(changedRecords(recordsDirectory)).to.deep.equal([]);
   });
 
-  it('stay when a release is added', () => {
+  it('are replaced by that of the next release, which keeps the dumps and needs them first', () => {
+    expect(() => addRecord(directory, '1.1.0', { a: 'other' })).to.throw('Write the dumps of 1.0.0 first');
+    addFile(directory, '1.0.0/dumps/shop.sql', 'data');
     addRecord(directory, '1.1.0', { a: 'other' });
-    expect(gunzipSync(readFileSync(join(directory, '1.0.0/a.gz'))).toString()).to.equal('first');
+    expect(readdirSync(join(directory, '1.0.0'))).to.deep.equal(['dumps']);
+    expect(gunzipSync(readFileSync(join(directory, '1.0.0/dumps/shop.sql.gz'))).toString()).to.equal('data');
     expect(changedRecords(directory)).to.deep.equal([]);
   });
 
@@ -51,7 +55,8 @@ describe('Records of releases', () => {
 
   it('show a changed, a removed and an added file', () => {
     for (const name of ['a.gz', 'd']) writeFileSync(join(directory, '1.0.0', name), gzipSync('other'));
-    rmSync(join(directory, '1.0.0/b.gz'));
-    expect(changedRecords(directory)).to.have.members(['1.0.0/a.gz', '1.0.0/b.gz', '1.0.0/d']);
+    addFile(directory, '1.0.0/dumps/shop.sql', 'data');
+    for (const name of ['b.gz', 'dumps/shop.sql.gz']) rmSync(join(directory, '1.0.0', name));
+    expect(changedRecords(directory)).to.have.members(['1.0.0/a.gz', '1.0.0/b.gz', '1.0.0/d', '1.0.0/dumps/shop.sql.gz']);
   });
 });

@@ -37,7 +37,7 @@ const start = async (): Promise<Service> => {
   });
   const service = { settings, eventing, client, journal: new Journal(directory, settings.process), stopping: stopping.signal };
   for (const consumer of consumers) addHandlers(service, consumer);
-  if (settings.hasNewerFeatures) for (const add of [addSaga, addRenewals]) add(service);
+  if (settings.hasSagas) for (const add of [addSaga, addRenewals]) add(service);
   const { attached, problems } = await eventing.start();
   service.journal.write({ type: 'status', attached, problems });
   return service;

@@ -19,7 +19,7 @@ export interface Settings {
   readonly stopTimeoutMs: number;
   readonly consumers: readonly PlannedConsumer[];
   /** Adds the saga, and the timers that renew themselves. */
-  readonly hasNewerFeatures: boolean;
+  readonly hasSagas: boolean;
   /** An instance of an earlier deploy: its `sequenceConsumer` is not ordered, and its schedule has another pattern. */
   readonly isOld: boolean;
   readonly publishesLoad: boolean;
