@@ -92,8 +92,6 @@ export const fillVendor = (project, tarballs) => {
   const vendor = join(project, 'vendor');
   const manifest = readManifest(project);
   const dependencies = { ...manifest.dependencies };
-  /** @type {Map<string, string>} */
-  const renamed = new Map();
   mkdirSync(vendor, { recursive: true });
   for (const library of librariesOf(project)) {
     const name = scope + library;
@@ -102,34 +100,13 @@ export const fillVendor = (project, tarballs) => {
     const hash = createHash('sha256').update(content).digest('hex').slice(0, 8);
     const file = `${basename(tarball, '.tgz')}-${hash}.tgz`;
     const earlier = new RegExp(`^ordermill-${library}-\\d.*\\.tgz$`);
-    for (const present of readdirSync(vendor).filter((each) => earlier.test(each))) {
-      rmSync(join(vendor, present));
-      renamed.set(present, file);
-    }
+    for (const present of readdirSync(vendor).filter((each) => earlier.test(each))) rmSync(join(vendor, present));
     writeFileSync(join(vendor, file), content);
     const group = manifest.devDependencies?.[name] ? manifest.devDependencies : dependencies;
     group[name] = `file:vendor/${file}`;
   }
   const sorted = Object.entries(dependencies).sort(([a], [b]) => a.localeCompare(b, 'en'));
   writeManifest(project, { ...manifest, dependencies: Object.fromEntries(sorted) });
-  updateOverrides(project, renamed);
-};
-
-/** Up to 0.10, `npm run dev` was this script, which ignores options such as --rabbitmq. */
-const earlierDevScript =
-  "tsc --incremental && concurrently --raw --kill-others 'tsc --incremental --watch --preserveWatchOutput' 'node --watch --watch-preserve-output --enable-source-maps dist/src/main.js'";
-
-/**
- * Replaces that script, unless the team has changed it. Returns what to tell the user.
- * @type {(project: string) => string | undefined}
- */
-export const updateDevScript = (project) => {
-  const manifest = readManifest(project);
-  const { dev = '' } = readManifest(fullExample).scripts ?? {};
-  if (!manifest.scripts?.dev?.includes('dist/src/main.js')) return undefined;
-  if (manifest.scripts.dev !== earlierDevScript) return `for npm run dev -- --rabbitmq, change the script "dev" to: ${dev}`;
-  writeManifest(project, { ...manifest, scripts: { ...manifest.scripts, dev } });
-  return 'changed the script "dev", which now accepts --rabbitmq and no longer needs the package concurrently';
 };
 
 const packageManagers = [
@@ -150,24 +127,6 @@ export const findPackageManager = (project) => {
     if (existsSync(join(folder, '.git'))) break;
   }
   return { command: 'npm', lockfile: 'package-lock.json', folder: project };
-};
-
-/**
- * Before 0.8, Yarn and pnpm needed overrides that name our tarballs. If a team has written some, they must not name deleted files.
- * @type {(project: string, renamed: ReadonlyMap<string, string>) => void}
- */
-const updateOverrides = (project, renamed) => {
-  const { folder } = findPackageManager(project);
-  const files = [join(project, 'package.json'), join(folder, 'package.json'), join(folder, 'pnpm-workspace.yaml')];
-  for (const file of files.filter(existsSync)) {
-    const before = readFileSync(file, 'utf8');
-    let after = before;
-    for (const [earlier, current] of renamed) {
-      const vendor = relative(dirname(file), join(project, 'vendor'));
-      for (const prefix of [`file:${vendor}/`, `file:./${vendor}/`]) after = after.replaceAll(prefix + earlier, prefix + current);
-    }
-    if (after !== before) writeFileSync(file, after);
-  }
 };
 
 /**

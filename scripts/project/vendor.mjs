@@ -1,7 +1,7 @@
 // @ts-check
 import { fail } from '../shared/checkout.mjs';
 import { onInterrupt, run } from '../shared/processes.mjs';
-import { fillVendor, findPackageManager, packFor, readFolderArgument, updateDevScript } from './project.mjs';
+import { fillVendor, findPackageManager, packFor, readFolderArgument } from './project.mjs';
 
 const project =
   readFolderArgument(`Replaces Ordermill's packages in a project's folder vendor with those of this clone, and installs them
@@ -24,6 +24,4 @@ const env = {
 };
 const outcome = await run(command, args, { cwd: project, env }).catch(String);
 if (outcome !== 0) fail(`vendor is updated, but ${command} install failed (${outcome}). Repeat it in ${project}`);
-const note = updateDevScript(project);
-if (note) console.log(`ordermill: ${note}`);
 console.log(`ordermill: updated the packages. Commit vendor, package.json and ${lockfile} together`);

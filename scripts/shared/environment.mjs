@@ -1,4 +1,5 @@
 // @ts-check
+import { isUtf8 } from 'node:buffer';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse, printParseErrorCode } from 'jsonc-parser';
@@ -9,17 +10,11 @@ const file = join(root, '.env-cmdrc');
 /** @type {(text: string, offset: number) => string} */
 const placeOf = (text, offset) => `${file}, line ${text.slice(0, offset).split(/\r\n?|\n/).length}`;
 
-/**
- * Reads UTF-8, or UTF-16 with a byte-order mark, as editors on Windows save it.
- * @returns {string}
- */
+/** @returns {string} */
 const readText = () => {
   const bytes = readFileSync(file);
-  const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[bytes.toString('hex', 0, 2)] ?? 'utf-8';
-  const text = new TextDecoder(encoding).decode(bytes);
-  const garbled = text.indexOf('\uFFFD');
-  if (garbled >= 0) fail(`${placeOf(text, garbled)}: not UTF-8, probably Windows-1252. Save the file as UTF-8`);
-  return text;
+  if (!isUtf8(bytes)) fail(`${file} is not UTF-8. Save the file as UTF-8`);
+  return new TextDecoder().decode(bytes);
 };
 
 /** @type {(value: unknown) => boolean} */

@@ -27,16 +27,19 @@ describe('.env-cmdrc', () => {
     return { code: await exited, stdout: stdout(), stderr: stderr() };
   };
 
-  for (const encoding of ['utf8', 'utf16le'] as const)
-    it(`is read as ${encoding} with a byte-order mark and the line ends of Windows`, async () => {
-      const saved = Buffer.from(`\uFEFF${clean.replaceAll('\n', '\r\n')}`, encoding);
-      expect(await read(saved)).to.deep.equal({ code: 0, stdout: 'Müller', stderr: '' });
+  it('is read with a byte-order mark and the line ends of Windows', async () => {
+    expect(await read(Buffer.from(`\uFEFF${clean.replaceAll('\n', '\r\n')}`))).to.deep.equal({
+      code: 0,
+      stdout: 'Müller',
+      stderr: '',
     });
+  });
 
   for (const [mistake, content, message] of [
     ['a trailing comma', clean.replace('er"', 'er",'), ', line 3: remove the comma'],
     ['typographic quotes', clean.replace('"Müller"', '“Müller”'), ', line 3: not valid JSON'],
-    ['another encoding', Buffer.from(clean, 'latin1'), ', line 3: not UTF-8, probably Windows-1252'],
+    ['Windows-1252', Buffer.from(clean, 'latin1'), ' is not UTF-8'],
+    ['UTF-16', Buffer.from(`\uFEFF${clean}`, 'utf16le'), ' is not UTF-8'],
     ['a setting outside of the groups', '{ "PORT": "9000" }', ': PORT must be inside a group'],
     ['a list as a value', '{ "local": { "AMQP_URL": [] } }', ': AMQP_URL in "local" must be a string'],
   ] as const)

@@ -6,12 +6,11 @@ import { publishedPackages } from '../../src/pack.js';
 
 type Tarballs = Record<string, string>;
 
-const { createProject, fillVendor, findPackageManager, updateDevScript } = (await import(
+const { createProject, fillVendor, findPackageManager } = (await import(
   new URL('../../../../../scripts/project/project.mjs', import.meta.url).href
 )) as {
   createProject: (project: string, tarballs: Tarballs, example: string) => void;
   fillVendor: (project: string, tarballs: Tarballs) => void;
-  updateDevScript: (project: string) => string | undefined;
   findPackageManager: (project: string) => { command: string };
 };
 const { withOptionalPeers } = (await import(new URL('../../../../../scripts/build/pack.mjs', import.meta.url).href)) as {
@@ -50,18 +49,6 @@ describe('The files of a project', () => {
   });
   afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-  it("get today's script dev in place of the earlier one, unless the team has changed it", () => {
-    const earlier =
-      "tsc --incremental && concurrently --raw --kill-others 'tsc --incremental --watch --preserveWatchOutput' 'node --watch --watch-preserve-output --enable-source-maps dist/src/main.js'";
-    write('package.json', JSON.stringify({ scripts: { dev: `X=1 ${earlier}` } }));
-    expect(updateDevScript(directory)).to.match(/change the script "dev" to: .*ordermill-dev/);
-    expect(read('package.json')).to.contain(`X=1 ${earlier}`);
-    write('package.json', JSON.stringify({ scripts: { dev: earlier } }));
-    updateDevScript(directory);
-    expect(read('package.json')).to.contain('ordermill-dev');
-    expect(updateDevScript(directory)).to.equal(undefined);
-  });
-
   for (const example of ['own-shop', 'minimal-shop'])
     it(`tell npm and pnpm to skip the same install scripts in ${example}`, () => {
       createProject(join(directory, 'shop'), tarballs, join(repository, 'examples', example));
@@ -73,25 +60,21 @@ describe('The files of a project', () => {
       expect(existsSync(join(directory, 'shop/.yarnrc.yml'))).to.equal(true);
     });
 
-  it("keep their format and the team's overrides in an update, which then name the new tarballs", () => {
+  it("keep their format and the team's overrides in an update", () => {
     const manifestWith = (file: string): string => {
       const ours = { '@ordermill/kernel': `file:vendor/${file}` };
-      const manifest = { dependencies: ours, resolutions: { zod: '4.6.7', ...ours } };
+      const manifest = { dependencies: ours, resolutions: { zod: '4.6.7' } };
       return `${JSON.stringify(manifest, null, '\t')}\n`.replaceAll('\n', '\r\n');
     };
-    const workspaceWith = (file: string): string => `overrides: # ours\n  '@ordermill/kernel': file:./shop/vendor/${file}\n`;
     const earlier = 'ordermill-kernel-0.7.0-0123abcd.tgz';
     write(`shop/vendor/${earlier}`);
     write('shop/package.json', manifestWith(earlier));
-    write('pnpm-workspace.yaml', workspaceWith(earlier));
-    write('pnpm-lock.yaml');
 
     fillVendor(join(directory, 'shop'), tarballs);
 
     const [current = ''] = readdirSync(join(directory, 'shop/vendor'));
     expect(current).to.match(/^ordermill-kernel-1\.0\.0-/);
     expect(read('shop/package.json')).to.equal(manifestWith(current));
-    expect(read('pnpm-workspace.yaml')).to.equal(workspaceWith(current));
   });
 
   it('name the package manager by the nearest lockfile in their repository', () => {
