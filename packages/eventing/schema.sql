@@ -1,4 +1,4 @@
--- The schema eventing at version 12, for reading. To create or update it, run: npx @ordermill/eventing migrate
+-- The schema eventing at version 13, for reading. To create or update it, run: npx @ordermill/eventing migrate
 --
 -- This file is generated from a migrated database, and its comments come from docs/reference/tables-and-headers.md. To regenerate it, run:
 -- UPDATE_SCHEMA=true npx mocha packages/eventing/test/postgres/schema.int.spec.ts --grep schema.sql
@@ -170,7 +170,7 @@ create index jobs_timers_due on eventing.jobs (consumer, due, id) where (key is 
 create index jobs_timers_subject on eventing.jobs (subject) where (key is not null);
 create index jobs_turn on eventing.jobs (consumer, group_key) where (turn is not null);
 
--- Only for instances of an older release, during a rolling update.
+-- Unused. Release 0.11.0 needs it to start.
 create table eventing.lanes (
   consumer text not null,
   group_key text not null,
@@ -662,4 +662,4 @@ create constraint trigger on_timer_request after insert on eventing.timer_reques
   when ((new.id <> '00000000-0000-0000-0000-000000000000'::uuid))
   execute function eventing.on_timer_request();
 
-insert into eventing.schema_versions (version) select generate_series(1, 12);
+insert into eventing.schema_versions (version) select generate_series(1, 13);

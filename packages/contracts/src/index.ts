@@ -33,4 +33,3 @@ export type {
 } from './events/order.js';
 export { dayIn } from './library/dates.js';
 export * from './library/index.js';
-export * from './deprecated.js';

@@ -83,4 +83,3 @@ export type {
   StateToStore,
   StrictSaga,
 } from './features/sagas/saga.js';
-export * from './legacy/exports.js';

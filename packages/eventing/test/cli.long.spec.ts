@@ -31,16 +31,19 @@ describe('The command line of eventing', () => {
     ]);
   });
 
-  it('republishes before the schema is migrated', async () => {
+  it('republishes from a checkpoint of schema version 2, once the schema is migrated', async () => {
     await log.createVersion2();
     await log.append('old');
     await log.sql(`update eventing.event_log set appended_at = 'epoch', time = 'epoch'`);
     await log.append('recent');
     await log.sql(`insert into eventing.relays select 'shop', at, at, 0
       from (select format('%1$s:%1$s:', pg_current_xact_id())::pg_snapshot as at) now`);
-    expect(await run('republish', '--since', new Date(Date.now() - 3_600_000).toISOString())).to.match(/^0 shop: 1 event /);
+    const republish = () => run('republish', '--since', new Date(Date.now() - 3_600_000).toISOString());
+    expect(await republish()).to.match(/^1 The schema eventing has version 2, .* migrate\n$/);
+    await log.migrate();
+    expect(await republish()).to.match(/^0 shop: 1 event /);
     const bus = new RecordingBus();
-    await (await log.migrate()).relayTo(bus).drain();
+    await log.relayTo(bus).drain();
     expect(idsOf(bus.published)).to.deep.equal(['recent']);
   });
 
@@ -61,10 +64,10 @@ describe('The command line of eventing', () => {
   it('names what a damaged schema lacks, as the relay does', async () => {
     await log.migrate();
     await log.sql(
-      'drop table eventing.inbox; drop trigger keep_refused on eventing.event_log; alter table eventing.relays drop leader',
+      'drop table eventing.inbox; drop trigger check_positions on eventing.event_log; alter table eventing.relays drop leader',
     );
     expect(await run('status')).to.include(
-      '1 The schema eventing is damaged: it lacks table eventing.inbox, trigger keep_refused.',
+      '1 The schema eventing is damaged: it lacks table eventing.inbox, trigger check_positions.',
     );
     log.relayTo(new RecordingBus());
     await until(() => log.errors.length > 0);

@@ -3,4 +3,3 @@ export { gatewaySchema } from './database.js';
 export { createGateway, type GatewayOptions } from './gateway.js';
 export { runGateway } from './run-gateway.js';
 export { accessSettings } from './settings.js';
-export * from './deprecated.js';

@@ -15,4 +15,3 @@ export {
 } from './money.js';
 export { Clock, IdGenerator, SystemClock } from './ports.js';
 export { Warnings } from './warnings.js';
-export * from './deprecated.js';

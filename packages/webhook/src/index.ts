@@ -1,3 +1,2 @@
 export { webhookSettings } from './settings.js';
 export { webhookService } from './webhook-service.js';
-export * from './deprecated.js';

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { uuidRegex } from '@ordermill/contracts';
 import type { CloudEvent } from '@ordermill/eventing';
 import { explainFailure } from '@ordermill/service-kit';
 import { Webhook } from 'standardwebhooks';
@@ -42,7 +43,7 @@ export class Receiver {
 
 /** A UUID is used as it is. Other ids are unique only within their source, and may not fit into a header. */
 const messageIdOf = ({ id, source }: CloudEvent): string =>
-  /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i.test(id)
+  uuidRegex.test(id.toLowerCase())
     ? id
     : createHash('sha256')
         .update(JSON.stringify([source, id]))

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { uuidRegex } from '../library/fields.js';
 import * as values from '../library/values.js';
 import { identifiesUser, notPersonal } from './personal.js';
 
@@ -13,7 +14,7 @@ export const userId = identifiesUser(values.userId);
 export const orderId = notPersonal(
   z
     .string()
-    .regex(/^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/, 'must be a UUID in lower case')
+    .regex(uuidRegex, 'must be a UUID in lower case')
     .meta({ examples: ['01a1fcaa-8b52-7417-a60b-52b7150fb667'] }),
 );
 

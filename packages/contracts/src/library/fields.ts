@@ -58,7 +58,8 @@ export const flag = z
   .meta({ type: 'boolean' });
 
 /** Lower case, any version. */
-export const uuidPattern = '[\\da-f]{8}(?:-[\\da-f]{4}){3}-[\\da-f]{12}';
+export const uuidPattern = '[\\da-f]{8}(-[\\da-f]{4}){3}-[\\da-f]{12}';
+export const uuidRegex = new RegExp(`^${uuidPattern}$`);
 
 /** A UUID in a path, in any case and of any version. */
 export const uuidParam = z.guid('must be a UUID').toLowerCase();

@@ -44,16 +44,6 @@ export interface TimersOptions {
   readonly offsetMs?: () => number;
 }
 
-/** With these options, the caller's own processor handles and deletes the timers. */
-interface ProcessedTimersOptions extends Omit<TimersOptions, 'inbox' | 'begin' | 'handle'> {
-  readonly process: Processor;
-  /** The maximum number of timers handled at the same time. */
-  readonly maxSlow: number;
-}
-
-const hasOwnProcessor = (options: TimersOptions | ProcessedTimersOptions): options is ProcessedTimersOptions =>
-  'process' in options;
-
 const capacities = { slow: 50, fast: 500 };
 
 /**
@@ -64,13 +54,9 @@ export class Timers extends QueueReader {
   private readonly slowReaders: Map<string, QueueReader>;
   private readonly readStatus: () => Promise<TimersStatus>;
 
-  constructor(options: TimersOptions | ProcessedTimersOptions) {
+  constructor(options: TimersOptions) {
     const slowReaders = new Map<string, QueueReader>();
-    super(
-      hasOwnProcessor(options)
-        ? oneByOne(readerOptionsOf(options, options.process), options.maxSlow)
-        : inBatches(options, slowReaders),
-    );
+    super(inBatches(options, slowReaders));
     this.slowReaders = slowReaders;
     this.readStatus = () => readTimersStatus(options.log, options.policy);
     options.log.onCommit(({ nextTimer, consumer }) => {
@@ -94,7 +80,7 @@ export class Timers extends QueueReader {
   }
 }
 
-const readerOptionsOf = (options: TimersOptions | ProcessedTimersOptions, process: Processor): QueueReaderOptions => {
+const readerOptionsOf = (options: TimersOptions, process: Processor): QueueReaderOptions => {
   const { log, policy, parksRejected, claimMs = defaultTimersTable.claimMs, isPaused, offsetMs, onFailure } = options;
   const onError = (error: unknown): void => options.onError?.(error);
   const finalReasons = parksRejected ? (['crashed', 'rejected'] as const) : (['crashed'] as const);
@@ -114,12 +100,6 @@ const readerOptionsOf = (options: TimersOptions | ProcessedTimersOptions, proces
   };
 };
 
-const oneByOne = (options: QueueReaderOptions, max: number): QueueReaderOptions => ({
-  ...options,
-  capacity: () => Math.min(max, options.capacity()),
-  hasFreeSlot: () => true,
-});
-
 const inBatches = (options: TimersOptions, slowReaders: Map<string, QueueReader>): QueueReaderOptions => {
   const { inbox, policy, isSlow } = options;
   const handle = async (timer: CloudEvent): Promise<void> => {
@@ -130,7 +110,9 @@ const inBatches = (options: TimersOptions, slowReaders: Map<string, QueueReader>
   const typeOf = (message: Message | undefined): string => (message && identityOf(message.body).type) ?? '';
   const addReader = (type: string): void => {
     const reader = new QueueReader({
-      ...oneByOne(common, capacities.slow),
+      ...common,
+      capacity: () => Math.min(capacities.slow, common.capacity()),
+      hasFreeSlot: () => true,
       filter: () => ({ only_types: [type] }),
     });
     slowReaders.set(type, reader);

@@ -1,5 +1,5 @@
 // The last error of an event that waits for a retry on RabbitMQ. An error can quote personal data, so it is kept in eventing.letter_errors, where
-// release 0.8.0 also erases and expires it, and not in eventing.retries.
+// erasure and retention find it, and not in eventing.retries.
 import type { Queryable } from '../core/database-client.js';
 import type { CloudEvent } from '../core/event.js';
 import { extensionsOf } from '../core/extensions.js';

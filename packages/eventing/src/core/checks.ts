@@ -1,7 +1,7 @@
 import { InvalidValue } from './validation.js';
 
-/** Checks an option. It throws to reject the value, or returns an error that is only reported. */
-export type Check = (option: string, value: unknown) => Error | void;
+/** Checks an option. It throws to reject the value. */
+export type Check = (option: string, value: unknown) => void;
 export type Checks<Options = Record<string, unknown>> = Readonly<Record<keyof Options, Check>>;
 
 export const mustBe =
@@ -38,30 +38,20 @@ export const consumerName: Check = (option, value) => {
     throw new InvalidValue(`${option}: "${value}" is reserved for the retry and dead-letter queues; choose another name`);
 };
 
-/** Reports an invalid value instead of throwing. This is for options that earlier releases did not check, so that their programs still start. */
-export const tolerated =
-  (check: Check): Check =>
-  (option, value) => {
-    try {
-      return check(option, value);
-    } catch (error) {
-      return error as InvalidValue;
-    }
-  };
-
 export const aSchema = mustBe(
   'a Standard Schema, such as z.object({ … })',
   (value) => value === undefined || '~standard' in Object(value),
 );
 
-/** Returns an error for each unknown field, and those that the checks return. */
+/** Throws for an invalid field, and returns an error for each unknown field. */
 export const checkFields = (option: string, value: unknown, checks: Checks): readonly Error[] => {
   anObject(option, value);
   return Object.entries(value as object).flatMap(([name, field]) => {
     const path = option ? `${option}.${name}` : name;
     if (!Object.hasOwn(checks, name))
       return new InvalidValue(`${path}: is not an option. Options: ${Object.keys(checks).join(', ')}`);
-    return field === undefined ? [] : (checks[name]?.(path, field) ?? []);
+    if (field !== undefined) checks[name]?.(path, field);
+    return [];
   });
 };
 

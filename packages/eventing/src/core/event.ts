@@ -141,6 +141,9 @@ const maxCounter = 0xfff;
 /** The last id, and what the clock said then. `time` is ahead of `clock` only after the counter has overflowed. */
 const last = { clock: 0, time: 0, counter: 0 };
 
+/** Whether a text is a UUID of any version, in any case. */
+export const isUuid = (text: string): boolean => /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i.test(text);
+
 /**
  * Returns a new UUID of version 7, which begins with the time and ends with 62 random bits. The ids of one process increase, also
  * within a millisecond, unless the system clock is set back. https://www.rfc-editor.org/rfc/rfc9562#section-6.2

@@ -44,7 +44,7 @@ export const withMigrationLock = async (
   failedTags.delete(pool);
   try {
     await waitForLock(client, tag, options);
-    await holdLock(pool, client, tag, work);
+    await holdLock(client, tag, work);
   } catch (error) {
     failedTags.set(pool, tag);
     throw error;
@@ -81,24 +81,15 @@ const tryLock = async (client: pg.PoolClient, tag: string): Promise<boolean> => 
   return rowCount !== 0;
 };
 
-const holdLock = async (
-  pool: pg.Pool,
-  client: pg.PoolClient,
-  tag: string,
-  work: (lock: MigrationLock) => Promise<unknown>,
-): Promise<void> => {
+const holdLock = async (client: pg.PoolClient, tag: string, work: (lock: MigrationLock) => Promise<unknown>): Promise<void> => {
   let confirmed: Promise<unknown> = Promise.resolve();
   // A statement that is only a comment takes no snapshot, not even for a moment. After one failure, every later call rejects.
   const confirm = async (): Promise<void> => {
     confirmed = confirmed.then(() => send(client, tag));
     await confirmed;
   };
-  const watch = setInterval(() => {
-    // A proxy would close an idle connection. A failure shows in the next `confirm`.
-    void confirm().catch(() => undefined);
-    // If this statement fails, for example for lack of a privilege, the next tick tries again.
-    void pool.query(disconnectBlockingWaiters).catch(() => undefined);
-  }, watchMs);
+  // A proxy would close an idle connection. A failure shows in the next `confirm`.
+  const watch = setInterval(() => void confirm().catch(() => undefined), watchMs);
   try {
     await work({ confirm, mark: (text) => `/* eventing migration */ ${tag} ${text}` });
   } finally {
@@ -110,13 +101,3 @@ const holdLock = async (
 
 const send = (client: pg.PoolClient, text: string, values: readonly unknown[] = []): Promise<pg.QueryResult> =>
   client.query({ text, values: [...values], query_timeout: longestQuery } as pg.QueryConfig);
-
-/**
- * Instances of 0.4.0 and earlier wait for the lock inside a statement. If a migration waits for such a statement, this ends its connection.
- * The instance takes that for an outage, and tries again.
- */
-const disconnectBlockingWaiters = `
-  select pg_terminate_backend(waiter.pid) from pg_locks waiter
-  where waiter.locktype = 'advisory' and not waiter.granted and (waiter.classid, waiter.objid, waiter.objsubid) = (0, ${migrationLock}, 1)
-    and waiter.database = (select oid from pg_database where datname = current_database())
-    and exists (select from pg_locks blocked where not blocked.granted and blocked.virtualxid = waiter.virtualtransaction)`;

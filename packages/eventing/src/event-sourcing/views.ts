@@ -1,5 +1,6 @@
 import { invalidField } from '@ordermill/kernel';
 import type { EntityMetadata, EntitySchema } from 'typeorm';
+import { isUuid } from '../core/event.js';
 import type { Database } from './database.js';
 
 export interface PageQuery {
@@ -99,9 +100,9 @@ export const firstMebibyte = (query: string, order: string, size: string): strin
 const writeCursor = (createdAt: Date, key: string): string => Buffer.from(`${createdAt.getTime()}_${key}`).toString('base64url');
 
 const readCursor = (cursor: string): readonly [createdAt: Date, key: string] => {
-  const [, time, key] =
-    /^(\d{1,14})_([\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12})$/.exec(Buffer.from(cursor, 'base64url').toString()) ?? [];
-  if (time === undefined || key === undefined) throw invalidField('cursor', 'is not a cursor that a list returned');
+  const [, time, key] = /^(\d{1,14})_(.+)$/.exec(Buffer.from(cursor, 'base64url').toString()) ?? [];
+  if (time === undefined || key === undefined || !isUuid(key))
+    throw invalidField('cursor', 'is not a cursor that a list returned');
   return [new Date(Number(time)), key];
 };
 

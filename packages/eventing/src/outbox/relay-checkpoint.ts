@@ -3,7 +3,7 @@ import type { Parameter } from '../postgres/sql.js';
 import { type Checkpoint, checkpointAt, firstCheckpoint, type LogMark } from './log-mark.js';
 
 // A row of eventing.relays has the checkpoint twice: as `marks`, and as the snapshots `last` and `next`, which are all that a relay of schema
-// version 2 reads and writes. The marks are valid while their snapshots match.
+// version 2 has stored. The marks are valid while their snapshots match.
 
 /** SQL: the transaction of this cluster that wrote or copied a row. `xmin` has only the lower 32 bits of its id. */
 const writerOf = (row: string): string => {
@@ -29,13 +29,10 @@ const newestWithoutMarks = `(
       and own.transaction_id < pg_snapshot_xmax(pg_current_snapshot()) and own.transaction_id <= ${writerOf('own')}
   ) end, 9223372036854775807))`;
 
-// Not `relays.marks`: operators also read databases that are not migrated yet.
-const marksColumn = `(to_jsonb(relays) -> 'marks')`;
-
 /** SQL: the marks `last` and `next` of a row of eventing.relays, as JSON. Null when they are not valid. */
 export const storedMarks = `(
-  case when ${marksColumn} #>> '{last,snapshot}' = relays.last::text and ${marksColumn} #>> '{next,snapshot}' = relays.next::text
-    then ${marksColumn} end)`;
+  case when relays.marks #>> '{last,snapshot}' = relays.last::text and relays.marks #>> '{next,snapshot}' = relays.next::text
+    then relays.marks end)`;
 
 /** SQL: as `storedMarks`, but derives missing marks from the snapshots. Slow to plan. Any update of the row must store them. */
 export const derivedMarks = `coalesce(${storedMarks}, (
@@ -67,9 +64,9 @@ export interface Handed {
 export const assignCheckpoint = (
   { last, next = last, position }: Checkpoint,
   parameter: Parameter,
-  { isMigrated = true, handed }: { readonly isMigrated?: boolean; readonly handed?: Handed | undefined } = {},
+  handed?: Handed,
 ): string => `last = ${parameter(last.snapshot)}::text::pg_snapshot, next = ${parameter(next.snapshot)}::text::pg_snapshot,
-  position = ${parameter(position)}::text::bigint${isMigrated ? `, marks = ${parameter(JSON.stringify({ last, next, handed }))}::text::jsonb` : ''}`;
+  position = ${parameter(position)}::text::bigint, marks = ${parameter(JSON.stringify({ last, next, handed }))}::text::jsonb`;
 
 interface StoredRelay {
   readonly checkpoint: Checkpoint;
@@ -77,14 +74,11 @@ interface StoredRelay {
   readonly handed: Checkpoint | undefined;
   /** Whether a process holds the lease. */
   readonly leading: boolean;
-  /** False before schema version 3, and when no relay has run yet. */
-  readonly isMigrated: boolean;
 }
 
 interface RelayRow extends CheckpointRow {
   readonly leader: string | null;
   readonly leading: number | string;
-  readonly migrated: number | string;
 }
 
 /** `marksSql` is `storedMarks` or `derivedMarks`. If it yields null, the row's `marks` are an empty string. */
@@ -92,7 +86,7 @@ const readRow = async (database: Queryable, service: string, name: string, marks
   const [row] = await database.query<RelayRow>({
     name,
     text: `select coalesce(${marksSql}::text, '') as marks, position::text as position, leader,
-             coalesce(leader_until > now(), false)::integer as leading, (${marksColumn} is not null)::integer as migrated
+             coalesce(leader_until > now(), false)::integer as leading
            from eventing.relays where service = $1::text`,
     values: [service],
   });
@@ -108,6 +102,5 @@ export const readStoredRelay = async (database: Queryable, service: string): Pro
     checkpoint: row ? toCheckpoint(row) : firstCheckpoint,
     handed: leading && handed?.leader === row?.leader ? handed?.upTo : undefined,
     leading,
-    isMigrated: Number(row?.migrated) === 1,
   };
 };

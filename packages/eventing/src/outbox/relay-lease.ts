@@ -83,7 +83,7 @@ export class Lease {
   /** SQL that renews the lease, and stores a checkpoint. Does not wait for the disk: a lost checkpoint only repeats events. */
   renewal(parameter: Parameter, checkpoint?: Checkpoint, handedUpTo?: Checkpoint): string {
     const handed = handedUpTo && { leader: this.leader, upTo: handedUpTo };
-    return `update eventing.relays set ${checkpoint ? `${assignCheckpoint(checkpoint, parameter, { handed })}, ` : ''}leader_until = ${leaseEnd}
+    return `update eventing.relays set ${checkpoint ? `${assignCheckpoint(checkpoint, parameter, handed)}, ` : ''}leader_until = ${leaseEnd}
             from (select ${skipDiskFlush}) setting where ${this.isHeld(parameter, checkpoint)}`;
   }
 

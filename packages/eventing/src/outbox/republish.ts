@@ -19,7 +19,7 @@ interface Republished {
 export const republish = async (database: Queryable, since: Date, only?: string): Promise<readonly Republished[]> => {
   const republished: Republished[] = [];
   for (const service of await servicesIn(database, only)) {
-    const { checkpoint, isMigrated } = await readStoredRelay(database, service);
+    const { checkpoint } = await readStoredRelay(database, service);
     const mark = await rewindMarkAndLog(database, service, since, checkpoint.last);
     const counts = await inSteps(
       database,
@@ -30,7 +30,7 @@ export const republish = async (database: Queryable, since: Date, only?: string)
     await database.query(
       statementOf(
         (parameter) => `
-          update eventing.relays set ${assignCheckpoint(checkpointAt(mark), parameter, { isMigrated })}, leader = null, leader_until = null
+          update eventing.relays set ${assignCheckpoint(checkpointAt(mark), parameter)}, leader = null, leader_until = null
           where service = ${parameter(service)}::text`,
       ),
     );

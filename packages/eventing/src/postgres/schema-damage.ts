@@ -8,8 +8,18 @@ interface SchemaObject {
   readonly name: string;
 }
 
-/** Such as `table eventing.inbox` or `trigger keep_refused`. */
+/** Such as `table eventing.inbox` or `trigger check_positions`. */
 const describe = ({ kind, name }: SchemaObject): string => `${kind} ${name}`;
+
+/** This release works without them, so that the next release can drop them. */
+const unused = [
+  'table eventing.lanes',
+  'function eventing.claim_from_lanes',
+  'function eventing.forward_lane',
+  'trigger forward_lane',
+  'function eventing.keep_refused',
+  'trigger keep_refused',
+];
 
 /** Rejects when a schema of the newest version, or of a newer one, lacks a table, a type, a function or a trigger. */
 export const checkSchema = async (run: Execute, version: number): Promise<void> =>
@@ -39,7 +49,7 @@ export const findMissing = async (run: Execute): Promise<readonly SchemaObject[]
   });
   const expected = [...schemaVersions.flat(), ...functionStatements()].flatMap((text) => objectCreatedBy(text) ?? []);
   const missing = new Map(expected.map((object) => [describe(object), object]));
-  for (const object of existing) missing.delete(describe(object));
+  for (const name of [...existing.map(describe), ...unused]) missing.delete(name);
   return [...missing.values()];
 };
 

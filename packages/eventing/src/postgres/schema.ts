@@ -7,6 +7,9 @@ export type Execute = <Row extends object>(statement: Statement) => Promise<Row[
 /** The statements of each file in `migrations`, oldest first. A version that was released never changes: add a file with the next number. */
 export const schemaVersions: readonly (readonly string[])[] = readFolder('migrations');
 
+/** The version of the last release. Operators' tools also read this one, so that they work during an update. */
+export const minSchemaVersion = 12;
+
 export const createSchema = 'create schema if not exists eventing';
 const createVersions = `create table if not exists eventing.schema_versions (version integer primary key, applied_at timestamptz not null default now())`;
 

@@ -514,7 +514,7 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
 
   private transact<Result>(work: (tx: Tx) => Promise<Result>): Promise<Result> {
     if (this.commits) return this.commits.transaction(work, this.plan);
-    // Only an adapter with `lend` gets the option. One for an earlier release may pass unknown arguments on to its client.
+    // Only an adapter with `lend` gets the option. A team's own adapter may pass unknown arguments on to its client.
     return this.client.transaction(work, this.client.lend && startsWithQueryIn);
   }
 

@@ -41,8 +41,7 @@ const readForEach = async <Value>(database: Queryable, consumers: readonly strin
   return rows.map((row) => JSON.parse(row.value) as Value);
 };
 
-// The counts are plain statements, because the console and the command line also read the schemas of earlier releases, which lack the functions.
-// Each one reads a limited number of rows in the order of an index. `limit (select N)` hides the limit from the planner, which then follows the
+// Each count reads a limited number of rows in the order of an index. `limit (select N)` hides the limit from the planner, which then follows the
 // index even without statistics.
 
 const maxJobs = 100_000;

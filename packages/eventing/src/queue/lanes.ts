@@ -183,7 +183,6 @@ export class LaneStore extends JobStore {
       busy_subjects: busySubjects.map(storable),
       max_running: group?.concurrency,
       spacing_ms: group?.rateLimit && group.rateLimit.perMs / group.rateLimit.max,
-      reports_starts: true,
       has_unique_ids: hasUniqueIds,
       freed_groups: [...this.freedGroups, ...reports.map((report) => report.group_key)],
       returned_groups: [...this.returnedGroups],

@@ -1,5 +1,5 @@
 import type { Queryable } from '../core/database-client.js';
-import type { CloudEvent } from '../core/event.js';
+import { type CloudEvent, isUuid } from '../core/event.js';
 import type { Message } from '../core/ports.js';
 import { indexKeyOf, storable } from '../postgres/sql.js';
 import { base64Of, envelopeOf, readMessage } from './stored-messages.js';
@@ -89,8 +89,6 @@ export const orderedTable: QueueTable = {
 };
 
 const isHeldByLetter = 'consumer = $1::text and letter_id = $2::text::uuid and error is not null';
-const isUuid = (text: string): boolean => /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i.test(text);
-
 /** Runs the event of a dead letter again, before later events of its subject. Resolves with false when the letter holds no subject. */
 export const retryHeldEvent = async (
   database: Queryable,

@@ -2,7 +2,6 @@
 // lists them with its heartbeat. The list is stored in the JSON column `schedules`, under a key that is no consumer's name, because adding
 // a column would lock the table during an update.
 import type { Queryable } from '../core/database-client.js';
-import type { Returned } from '../core/ports.js';
 import { isAlive } from '../postgres/instances.js';
 
 const key = 'status: in flight';
@@ -15,10 +14,8 @@ export interface InFlight {
   readonly unlisted: number;
   /** Changes when an instance starts, ends, loses its connection or requeues a message. */
   readonly epoch?: string;
-  /** Whether every instance has written its retries to eventing.retries. Release 0.8.0 does not. */
+  /** Whether every instance has written its retries to eventing.retries. */
   readonly recordsRetries?: boolean;
-  /** @deprecated Always undefined, because retries are recorded in eventing.retries instead. */
-  readonly returned?: readonly Returned[] | undefined;
 }
 
 /** The messages of one consumer in one instance. */
@@ -28,8 +25,7 @@ export interface ConsumerMessages {
   readonly recordsRetries: boolean;
 }
 
-/** Earlier releases write only `ids` and `unlisted`. */
-type StoredList = Partial<ConsumerMessages> & Pick<InFlight, 'ids' | 'unlisted'>;
+type StoredList = ConsumerMessages & Pick<InFlight, 'unlisted'>;
 
 /** Other programs can send any id, and jsonb rejects NUL and half of a surrogate pair. */
 const isStorable = (id: string): boolean => !/[\0\p{Cs}]/u.test(id);
@@ -43,7 +39,7 @@ export const describeInFlight = (messages: ReadonlyMap<string, ConsumerMessages>
   return lists.length === 0 ? {} : { [key]: Object.fromEntries(lists) };
 };
 
-/** Undefined if no instance of the consumer runs, or if one lists nothing, as releases before schema version 9 do. */
+/** Undefined if no instance of the consumer runs, or if one lists nothing. */
 export const readInFlight = async (database: Queryable, consumer: string): Promise<InFlight | undefined> => {
   const rows = await database.query<{ id: string; list: string | null }>({
     text: `select id, (schedules -> '${key}' -> $1::text)::text as list

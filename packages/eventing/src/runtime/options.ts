@@ -16,7 +16,6 @@ import {
   listOf,
   mustBe,
   onlyFields,
-  tolerated,
   wholeNumber,
 } from '../core/checks.js';
 import { isVersioned } from '../core/event-types.js';
@@ -110,10 +109,7 @@ export type Subscribers = Readonly<
   >
 >;
 
-/**
- * Throws InvalidValue for an invalid option. Unknown options, and invalid values that earlier releases accepted, are returned as
- * errors to report.
- */
+/** Throws InvalidValue for an invalid option. Unknown options are returned as errors to report. */
 export const checkOptions = <Tx>(options: EventingOptions<Tx, EventSchemas | undefined>): readonly Error[] => {
   const reported = checkFields('', options, serviceChecks);
   checkService(options.service, options.namespace);
@@ -246,11 +242,11 @@ const serviceChecks: Checks<EventingOptions<unknown, undefined>> = {
   service: anything,
   database: anything,
   broker: anything,
-  events: tolerated(schemas),
+  events: schemas,
   strict: aFlag,
   extensions: checkFunction,
-  migrate: tolerated(aFlag),
-  onError: tolerated(checkFunction),
+  migrate: aFlag,
+  onError: checkFunction,
   listen: mustBe(
     'false, or a URL that begins with postgres://',
     (value) => value === false || value === '' || (typeof value === 'string' && /^(postgres(ql)?|socket):/i.test(value)),

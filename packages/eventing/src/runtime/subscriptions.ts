@@ -149,7 +149,6 @@ const deleteConsumerRows = (database: Queryable, consumer: string): Promise<unkn
     text: `with queue as (delete from eventing.queues where consumer = $1::text returning has_broker),
            jobs as (delete from eventing.jobs where consumer = $1::text),
            timers as (delete from eventing.timers where service = $1::text and data is not null),
-           earlier_lanes as (delete from eventing.lanes where consumer = $1::text),
            lanes as (delete from eventing.group_lanes where consumer = $1::text),
            cursors as (delete from eventing.lane_cursors where consumer = $1::text),
            rates as (delete from eventing.group_rates where consumer = $1::text),

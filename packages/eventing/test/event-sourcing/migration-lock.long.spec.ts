@@ -1,4 +1,4 @@
-import { programOrSkip, startPgbouncer, until } from '@ordermill/testbed';
+import { programOrSkip, startPgbouncer } from '@ordermill/testbed';
 import { Arrivals, createEmptyDatabase } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import pg from 'pg';
@@ -44,8 +44,7 @@ describe('The migration lock', () => {
     return database;
   };
 
-  /** Asks for the lock as an instance of 0.4.0 does. */
-  const connectEarlierRelease = async (url: string) => {
+  const connectOtherProcess = async (url: string) => {
     const client = new pg.Client(url).on('error', () => undefined);
     await client.connect();
     closing.push(() => client.end());
@@ -78,28 +77,15 @@ describe('The migration lock', () => {
     const outcome = await (await openReplica(pooler.url)).migrate().catch((error: unknown) => error);
     expect(outcome).to.include({ code: 'store_unavailable' });
     expect(outcome).to.have.nested.property('cause.message').that.includes('default_pool_size');
-    await (await connectEarlierRelease(url)).lock();
+    await (await connectOtherProcess(url)).lock();
   });
 
-  it('waits for an instance of 0.4.0, and stops waiting when asked to', async () => {
+  it('waits for another process, and stops waiting when asked to', async () => {
     const url = await createEmptyDatabase();
-    const [earlier, replica, stop] = [await connectEarlierRelease(url), await openReplica(url), new AbortController()];
-    await earlier.lock();
+    const [other, replica, stop] = [await connectOtherProcess(url), await openReplica(url), new AbortController()];
+    await other.lock();
     const outcome = await replica.migrate({ onWait: () => stop.abort(), signal: stop.signal }).catch((error: unknown) => error);
     expect(outcome).to.have.property('name', 'AbortError');
     expect(await replica.hasPendingMigrations()).to.equal(true);
-  });
-
-  it('excludes an instance of 0.4.0, and makes it try again if its wait holds up an index', async () => {
-    const url = await createEmptyDatabase();
-    const [earlier, replica] = [await connectEarlierRelease(url), await openReplica(url)];
-    const migrating = replica.migrate();
-    await untilStep('migrating');
-    const waiting = earlier.lock().catch((error: unknown) => error);
-    const text = `select from pg_stat_activity where datname = current_database() and wait_event = 'advisory'`;
-    await until(async () => (await replica.query({ text })).length > 0);
-    steps.add('waiting');
-    await migrating;
-    expect(await waiting).to.have.property('code', '57P01');
   });
 });

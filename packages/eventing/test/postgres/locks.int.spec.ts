@@ -1,4 +1,5 @@
 import { until } from '@ordermill/testbed';
+import { InMemoryInbox } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import pg from 'pg';
 import sinon from 'sinon';
@@ -78,15 +79,13 @@ describe('Locks of other connections', () => {
       await silenced;
       throw new Error('no answer');
     });
-    const process = sinon.fake(async () => {
-      await log.sql('delete from eventing.timers');
-      return [{ type: 'done' } as const];
-    });
-    const timers = new Timers({ log, process, maxSlow: 1, policy: defaultRetryPolicy, claimMs: 50 });
+    const handle = sinon.fake(() => log.sql('delete from eventing.timers'));
+    const begin = () => Promise.resolve(true);
+    const timers = new Timers({ log, inbox: new InMemoryInbox(), begin, handle, policy: defaultRetryPolicy, claimMs: 50 });
     closing.push(() => timers.drain());
     timers.start();
-    await until(() => process.called);
-    expect(process.callCount).to.equal(1);
+    await until(() => handle.called);
+    expect(handle.callCount).to.equal(1);
   });
 
   it('delay a migration, but not the events of other transactions', async () => {

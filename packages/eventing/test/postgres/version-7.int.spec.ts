@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { schemaVersions } from '../../src/postgres/schema.js';
-import { countOf, Services, textOf, writeEffect } from '../support/services.js';
+import { countOf, Services, writeEffect } from '../support/services.js';
 
 describe('The migration to version 7', () => {
   let services: Services;
@@ -26,20 +26,6 @@ describe('The migration to version 7', () => {
     );
   };
 
-  /** Claims as 0.3.0 does, for a group that runs one job at a time. Resolves with the ids of the events. */
-  const claimAsBefore = async (woken: string[] = [], role = 'none'): Promise<string[]> => {
-    const { rows } = await services.pool.query<{ result: string }>(
-      `select eventing.claim_from_lanes('shop.work', array[9, 8, 7, 6, 5, 4, 3, 2, 1, 0], $1, gen_random_uuid(), 600000, 1, 100000, 1, 1, null) as result
-       where (select set_config('role', $2, true)) is not null`,
-      [woken, role],
-    );
-    const { claimed } = JSON.parse(rows[0]?.result ?? '') as { claimed: string[] };
-    const jobs = await services.pool.query<{ event_id: string }>('select event_id from eventing.jobs where id = any ($1)', [
-      claimed,
-    ]);
-    return jobs.rows.map((job) => job.event_id);
-  };
-
   it('does not wait for a long handler, whichever tables its transaction has written', async () => {
     const handler = await services.pool.connect();
     try {
@@ -57,34 +43,25 @@ describe('The migration to version 7', () => {
     }
   });
 
-  it('lets a role that does not own the schema go on claiming', async () => {
+  it('gives the new tables to a role that does not own the schema', async () => {
     const role = services.namespace;
-    await services.pool.query(`create role ${role}; grant usage on schema eventing to ${role};
-      grant select, insert, update, delete on all tables in schema eventing to ${role}`);
-    await addSorted('a1');
+    await services.pool.query(
+      `create role ${role}; grant select, insert, update, delete on all tables in schema eventing to ${role}`,
+    );
     await services.open().prepare();
-    expect(await claimAsBefore([], role)).to.deep.equal(['a1']);
+    const { rows } = await services.pool.query(
+      `select bool_and(has_table_privilege($1, name, 'update')) as may
+       from unnest('{eventing.group_lanes, eventing.lane_cursors, eventing.group_rates}'::text[]) name`,
+      [role],
+    );
+    expect(rows).to.deep.equal([{ may: true }]);
   });
 
-  it('keeps the lanes, the claims and the limits that an instance of 0.3.0 shares with a new one', async () => {
+  it('keeps the lanes of the jobs that 0.3.0 has sorted', async () => {
     for (const id of ['a1', 'a2', 'b1']) await addSorted(id);
-    expect(await claimAsBefore()).to.deep.equal(['a1']);
     const shop = services.open();
-    const calls: string[] = [];
-    shop.consumer('work', { group: { by: 'tenant', concurrency: 1 } }).on('thing.made', (event, tx) => {
-      calls.push(textOf(event));
-      return writeEffect(event, tx);
-    });
+    shop.consumer('work', { group: { by: 'tenant', concurrency: 1 } }).on('thing.made', writeEffect);
     await shop.start();
-    await addSorted('c1');
-    expect(await services.effects(2)).to.have.members(['b1', 'c1']);
-    await shop.stop();
-    expect(calls).to.have.members(['b1', 'c1']);
-
-    // The poll of 0.3.0 finds a due lane, and its claims follow the new lanes.
-    expect(await countOf(services, 'lanes where priority = 0 and isfinite(due) and due < now()')).to.equal(1);
-    expect(await claimAsBefore()).to.deep.equal([]);
-    await services.pool.query(`delete from eventing.jobs where event_id = 'a1'`);
-    expect(await claimAsBefore(['a'])).to.deep.equal(['a2']);
+    expect(await services.effects(3)).to.have.members(['a1', 'a2', 'b1']);
   });
 });

@@ -91,7 +91,6 @@ describe("The queue's database functions", () => {
         max_bytes: 1_000_000,
         max_per_subject: 1,
         busy_subjects: [],
-        reports_starts: false,
         freed_groups: groupKeys,
         returned_groups: [],
         starts: [],

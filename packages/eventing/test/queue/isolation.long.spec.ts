@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
@@ -31,7 +32,25 @@ describe('A claim under repeatable read', () => {
   it('cannot delete a lane as empty that has received a job since its snapshot', async function () {
     const services = await Services.create(this, 'on PostgreSQL', { isMigrated: false });
     const claimer = await services.pool.connect();
-    const claim = `select eventing.claim_from_lanes('shop.work', array[0], '{}', gen_random_uuid(), 6000, 1, 1000, 1, null, null)`;
+    const request = {
+      consumer: 'shop.work',
+      is_timers: false,
+      claim: randomUUID(),
+      lease_ms: 6_000,
+      max_jobs: 1,
+      max_bytes: 1_000,
+      max_per_turn: 1,
+      max_per_subject: 1,
+      has_unique_ids: false,
+      busy_subjects: [],
+      freed_groups: [],
+      returned_groups: [],
+      starts: [],
+    };
+    const claim = {
+      text: 'select eventing.claim_lanes(json_populate_record(null::eventing.lane_request, $1))',
+      values: [request],
+    };
     const outcomes: unknown[] = [];
     const query: Queryable['query'] = async (statement) => {
       if (!statement.name?.startsWith('sort-')) return services.database.query(statement);

@@ -158,3 +158,5 @@ export const eventTitles: Readonly<Record<EventType, string>> = {
   'voucher.revoked': 'Voucher revoked',
   'voucher.expired': 'Voucher expired',
 };
+
+export const isUuid = (text: string): boolean => /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/.test(text);

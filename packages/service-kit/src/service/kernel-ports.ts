@@ -1,5 +1,6 @@
 // The shop's services store times and ids in events, which are never changed. So a wrong answer of a team's adapter must fail before it is stored.
 import { inspect, types } from 'node:util';
+import { uuidRegex } from '@ordermill/contracts';
 import { Clock, IdGenerator, SystemClock } from '@ordermill/kernel';
 import type { Token } from './wiring.js';
 
@@ -30,14 +31,12 @@ const guardClock = (clock: Clock): Clock => ({
   },
 });
 
-const uuid = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i;
-
 const guardIds = (ids: IdGenerator): IdGenerator => ({
   next: () => {
     const answer: unknown = ids.next();
     if (typeof answer !== 'string' || answer === '')
       throw new TypeError(`IdGenerator.next must return a UUID as a string, but returned ${inspect(answer)}`);
     // PostgreSQL and the API write a UUID in lower case, and would not find the events of an order under another spelling.
-    return uuid.test(answer) ? answer.toLowerCase() : answer;
+    return uuidRegex.test(answer.toLowerCase()) ? answer.toLowerCase() : answer;
   },
 });

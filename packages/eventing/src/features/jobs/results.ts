@@ -98,8 +98,6 @@ export interface StoredJob {
   } | null;
 }
 
-// This is no stored function, because the console also runs it on schemas of 0.3.0.
-//
 // A failed job can still have a row in the queue: until its dead letter is stored, or while the dead letter holds its subject.
 // That row first failed before the job ended, and is ignored. A copy that was redriven or published again has no such failure, so
 // it counts as queued.

@@ -80,17 +80,6 @@ export class Tracker {
     return { statements: [leaveHandlerRole(role), record], explain };
   };
 
-  /** @deprecated Use `buildLastStep`. This runs the step with the transaction's present role. */
-  readonly lastStepOf = (attempt: Attempt, events: readonly CloudEvent[]): ((tx: Queryable) => Promise<void>) | undefined => {
-    const record = this.buildLastStep(attempt, events, 'none')?.statements.at(-1);
-    if (!record) return undefined;
-    return async (tx) => {
-      await tx.query(record).catch((error: unknown) => {
-        throw explain(error);
-      });
-    };
-  };
-
   /**
    * Records that a job has failed for good. Resolves with false if it was cancelled or is done, because it must not become a dead
    * letter then.

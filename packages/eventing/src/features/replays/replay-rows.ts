@@ -1,4 +1,5 @@
 import type { Queryable } from '../../core/database-client.js';
+import { isUuid } from '../../core/event.js';
 import { after, isoTextOf, isUnclaimed, type Parameter, statementOf, storable } from '../../postgres/sql.js';
 
 // A row of eventing.replays asks a service to send a part of its log to one consumer: the events after `position`, up to `last`.
@@ -97,8 +98,7 @@ export const cancelReplay = async (database: Queryable, id: string): Promise<Rep
   return replay;
 };
 
-const hasId = (id: string, parameter: Parameter): string =>
-  /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i.test(id) ? `id = ${parameter(id)}::text::uuid` : 'false';
+const hasId = (id: string, parameter: Parameter): string => (isUuid(id) ? `id = ${parameter(id)}::text::uuid` : 'false');
 
 /**
  * SQL: the first unfinished replay of each consumer. A consumer's replays run one after another, which keeps the order of its

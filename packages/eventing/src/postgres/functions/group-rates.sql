@@ -12,15 +12,10 @@ begin
   end if;
 end $$;
 
--- For a worker that does not report, the claim counts as the start.
 create or replace function eventing.reserve_start(request eventing.lane_request, of_group text, turn uuid, moment timestamptz) returns void
 language plpgsql as $$
 begin
-  if request.reports_starts then
-    perform eventing.store_rate(request.consumer, of_group, 'infinity', turn, moment);
-  else
-    perform eventing.store_rate(request.consumer, of_group, moment + request.spacing_ms * interval '1 ms', null, moment);
-  end if;
+  perform eventing.store_rate(request.consumer, of_group, 'infinity', turn, moment);
 end $$;
 
 -- Only durations pass between a worker and the database, so their clocks may differ. Latency only makes a start count for longer.

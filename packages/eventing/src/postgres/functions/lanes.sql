@@ -460,33 +460,3 @@ begin
       order by due limit 1) lane
     where (wanted = 10) = is_timers);
 end $$;
-
--- The claim of 0.3.0, whose instances share the lanes and the limits with newer ones during an update. They poll eventing.lanes, where a row
--- that is always due makes them call this function once per second.
-create or replace function eventing.claim_from_lanes(of_consumer text, of_priorities integer[], woken text[], new_claim uuid, claim_ms float8,
-  most integer, most_bytes integer, per_turn integer, most_running integer, spacing_ms float8) returns text
-language plpgsql set search_path = pg_catalog, pg_temp as $$
-declare
-  request eventing.lane_request;
-  result text;
-begin
-  request.consumer := of_consumer;
-  request.is_timers := 10 = any (of_priorities);
-  request.claim := new_claim;
-  request.lease_ms := claim_ms;
-  request.max_jobs := most;
-  request.max_bytes := most_bytes;
-  request.max_per_turn := per_turn;
-  request.max_per_subject := most;
-  request.busy_subjects := '{}';
-  request.max_running := most_running;
-  request.spacing_ms := claim_from_lanes.spacing_ms;
-  request.reports_starts := false;
-  request.has_unique_ids := false;
-  request.freed_groups := '{}';
-  request.returned_groups := woken;
-  request.starts := '{}';
-  result := eventing.claim_lanes(request);
-  insert into eventing.lanes (consumer, group_key, priority, due) values (of_consumer, '', of_priorities[1], 'epoch') on conflict do nothing;
-  return result;
-end $$;

@@ -27,29 +27,11 @@ begin
   return null;
 end $$;
 
--- Keeps the events that the broker has refused, although the relay's checkpoint has passed them. Retention leaves these events out by itself.
-create or replace function eventing.keep_refused() returns trigger
-language plpgsql security definer set search_path = pg_catalog, pg_temp as $$
-begin
-  if exists (select from eventing.refused_events where position = old.position) then
-    return null;
-  end if;
-  return old;
-end $$;
-
 -- Runs at the commit, by which time a handler may have taken a role without rights in this schema. Without the trigger, `set_timer` applies the
 -- request itself.
 create or replace function eventing.on_timer_request() returns trigger
 language plpgsql security definer set search_path = pg_catalog, pg_temp as $$
 begin
   perform eventing.apply_timer_request(new);
-  return null;
-end $$;
-
--- Only instances of 0.3.0 add lanes to eventing.lanes.
-create or replace function eventing.forward_lane() returns trigger
-language plpgsql set search_path = pg_catalog, pg_temp as $$
-begin
-  perform eventing.open_lanes(new.consumer, array[new.group_key], array[new.priority], array[new.due]);
   return null;
 end $$;

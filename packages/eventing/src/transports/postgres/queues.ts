@@ -27,8 +27,7 @@ interface Binding {
 
 /**
  * Creates the missing queues, and adds patterns to the others. It never removes a pattern, so an old instance cannot unsubscribe
- * a new type. A queue stays ordered while any live instance declares it so. An instance of 0.2.0 does not store whether its
- * consumers are ordered, so an ordered queue also stays ordered while such an instance runs.
+ * a new type. A queue stays ordered while any live instance declares it so.
  */
 export const bindQueues = async (
   database: Queryable,
@@ -36,10 +35,7 @@ export const bindQueues = async (
   { namespace, hasBroker, isOwn }: Binding,
 ): Promise<void> => {
   if (queues.length === 0) return;
-  const isOrderedByLiveInstance = isHandledLive(
-    'queues.consumer',
-    'coalesce(instances.ordered @> to_jsonb(queues.consumer), true)',
-  );
+  const isOrderedByLiveInstance = isHandledLive('queues.consumer', 'instances.ordered @> to_jsonb(queues.consumer)');
   const ordered = (declared: string): string =>
     isOwn ? `(${declared} or (queues.ordered and ${isOrderedByLiveInstance}))` : 'queues.ordered';
   await database.query({

@@ -1,5 +1,5 @@
 import type { ConsumeMessage, Options } from 'amqplib';
-import { type CloudEvent, newId } from '../../core/event.js';
+import { type CloudEvent, isUuid, newId } from '../../core/event.js';
 import {
   type EarlierFailures,
   type Envelope,
@@ -151,8 +151,6 @@ export const historyOf = ({ fields, properties }: ConsumeMessage, now: Date): Hi
 
 /** By default, RabbitMQ closes a channel whose message is not acknowledged within 30 minutes. */
 const longestInFlightMs = 20 * 60_000;
-const uuidPattern = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/;
-
 export const toMessage = (message: ConsumeMessage): Message => {
   const { content: body, fields, properties } = message;
   const {
@@ -165,7 +163,7 @@ export const toMessage = (message: ConsumeMessage): Message => {
   } = historyOf(message, new Date());
   // A dead letter that a shovel has moved back has its own id.
   const letterId: unknown = properties.headers?.['x-ordermill-redriven'] ?? properties.headers?.['x-ordermill-letter-id'];
-  const letter = typeof letterId === 'string' && uuidPattern.test(letterId) ? { letterId } : undefined;
+  const letter = typeof letterId === 'string' && isUuid(letterId) ? { letterId: letterId.toLowerCase() } : undefined;
   // Only a message that was a dead letter before has earlier failures.
   const earlier = (earlierFailedAt ?? letter) && { tries, firstFailedAt: earlierFailedAt ?? firstFailedAt, ...letter };
   const envelope = { exchange, routingKey, properties };

@@ -1,4 +1,4 @@
-import { type Badge, orderName, sentence } from '../../format/words.js';
+import { type Badge, isUuid, orderName, sentence } from '../../format/words.js';
 
 /** `event-store` → `Event store`, `shipping.labels` → `Shipping › labels`. */
 export const serviceTitle = (name: string): string => sentence(name).replace('.', ' › ');
@@ -84,5 +84,4 @@ export const journeyAddress = (subject: string): string =>
   `/ops/journeys/${encodeURIComponent(subject)}${subject.includes('.') ? '/' : ''}`;
 
 /** `#CBF837C7`, the short number of an order, or another subject as it is. */
-export const subjectName = (subject: string): string =>
-  /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/.test(subject) ? orderName({ id: subject }) : subject;
+export const subjectName = (subject: string): string => (isUuid(subject) ? orderName({ id: subject }) : subject);

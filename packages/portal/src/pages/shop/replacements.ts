@@ -1,6 +1,6 @@
 // A replacement names its original in its own reference and metadata, so one request creates both the order and the link.
 import type { OrderResponse } from '@ordermill/contracts';
-import { orderName } from '../../format/words.js';
+import { isUuid, orderName } from '../../format/words.js';
 
 interface ReplacementLink {
   /** People read it in lists and on the slip, and the search finds the replacement by it. */
@@ -16,7 +16,7 @@ export const replacementLink = (originalId: string): ReplacementLink => ({
 /** The id of the order that this order replaces. Customers can send metadata too, so only an id is accepted. */
 export const replacedOrderId = ({ metadata }: Pick<OrderResponse, 'metadata'>): string | undefined => {
   const id = metadata?.['replaces'];
-  return id !== undefined && /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/.test(id) ? id : undefined;
+  return id !== undefined && isUuid(id) ? id : undefined;
 };
 
 /** The metadata without the link, which the pages show in their own way. */

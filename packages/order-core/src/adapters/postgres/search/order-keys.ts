@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { uuidPattern } from '@ordermill/contracts';
+import { uuidRegex } from '@ordermill/contracts';
 import type { Database } from '@ordermill/eventing/event-sourcing';
 import { DomainError } from '@ordermill/kernel';
 import type { Background } from '@ordermill/service-kit';
@@ -20,8 +20,6 @@ const rewritePauseMs = 100;
 const lastId = 'ffffffff-ffff-ffff-ffff-ffffffffffff';
 /** Well below the timeout of the gateway. */
 const maxWaitMs = 10_000;
-
-const isId = new RegExp(`^${uuidPattern}$`);
 
 /**
  * Keeps the table `order_keys`, by which lists search and filter. A trigger on the log adds each changed order to `order_changes`, so the keys also
@@ -104,7 +102,7 @@ export class OrderKeys implements Background {
     // Lists wait for the changes, so a backlog of changes comes before the rewrite.
     const hasBacklog = changes.length === changesPerStep;
     const rewrite = hasBacklog ? { ids: [], next: work.rewriteFrom } : await this.readRewrite(work.rewriteFrom);
-    const ids = [...new Set([...changes.map(({ id }) => id), ...rewrite.ids])].filter((id) => isId.test(id));
+    const ids = [...new Set([...changes.map(({ id }) => id), ...rewrite.ids])].filter((id) => uuidRegex.test(id));
     const orders = await this.database.query<KeyedOrder>({ name: 'read-orders-for-keys', text: readOrders, values: [ids] });
     const payments = await this.payments.of(orders);
     const entries = orders.map((order) => {
