@@ -2,7 +2,7 @@ import { addConsoleFlags, consoleDescription } from '@ordermill/console/cli';
 import type { Command } from 'commander';
 
 export const addConsoleCommand = (program: Command): void => {
-  const command = addConsoleFlags(program.command('console'));
+  const command = addConsoleFlags(program.command('console'), { needsServers: true });
   command
     .summary('Open the operations console for your own services.')
     .description(consoleDescription)

@@ -14,7 +14,7 @@ describe('What needs the attention of operators', () => {
         isUrgent: true,
         title: 'The payment service has dead letters',
         text: '1,200 dead letters.',
-        to: '/ops/dead-letters?consumer=payment',
+        to: '/ops/dead-letters',
         act: 'Open dead letters',
       },
       { isUrgent: false, title: 'The payment service needs attention', text: 'Look.' },

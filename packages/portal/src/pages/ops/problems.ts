@@ -34,7 +34,7 @@ export const describeShopWork = (problems: readonly StatusProblem[], isShop: boo
 const describeProblem = ({ service = '', code, severity, message, orderId }: StatusProblem, isShop: boolean): Problem => {
   const name = namedServices(service);
   const queues = { to: '/ops/queues', act: 'Open queues' };
-  const deadLetters = { to: `/ops/dead-letters?consumer=${service}`, act: 'Open dead letters' };
+  const deadLetters = { to: '/ops/dead-letters', act: 'Open dead letters' };
   const known: Readonly<Record<string, Pick<Problem, 'title' | 'to' | 'act'>>> = {
     database_unavailable: { title: `The database of the ${name} does not work` },
     request_failed: { title: 'A part of the system could not be checked' },
