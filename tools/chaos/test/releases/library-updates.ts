@@ -47,6 +47,12 @@ const defineUpdate = (title: string, run: (pool: pg.Pool, urls: ServerUrls) => P
   run: (urls) => withPool(urls.databaseUrl, (pool) => run(pool, urls)),
 });
 
+/** A dump names the broker on which it was written. */
+const movedTo = ({ brokerUrl = 'postgres' }: ServerUrls, transport: Transport): Transport => ({
+  ...transport,
+  broker: brokerUrl,
+});
+
 const finishInvoices = (release: string) =>
   defineUpdate(`finishes the events, timers, retries and dead letters of ${release}`, async (pool, urls) => {
     await inherit(invoices, release, urls);
@@ -88,7 +94,7 @@ const finishWaitingWork = (release: string) =>
 
     // The held work fails once more, so that this version has to continue the old retries.
     hold.prefix = heldPrefix;
-    const worker = await open(current, transport);
+    const worker = await open(current, movedTo(urls, transport));
     await changeTimers(worker, current);
     await eventually(() => expect([...hold.failed]).to.include.members(held));
     hold.prefix = undefined;
@@ -132,7 +138,7 @@ const shareWaitingWork = () =>
 const keepJobs = (release: string) =>
   defineUpdate(`keeps the groups, priorities, results, cancellations and repeating timers of ${release}`, async (pool, urls) => {
     const { transport } = await inherit(jobs, release, urls);
-    const queue = await startJobQueue(current, pool, transport, { prefix: undefined, failed: new Set() });
+    const queue = await startJobQueue(current, pool, movedTo(urls, transport), { prefix: undefined, failed: new Set() });
     expect(await queue.awaitJob('done')).to.deep.include({ state: 'done', result: { version: release } });
     expect(await queue.awaitJob('held-low')).to.deep.include({ state: 'done', result: { version: current } });
     expect(await queue.awaitJob('held-cancelled')).to.include({ state: 'cancelled' });
