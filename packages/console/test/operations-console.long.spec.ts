@@ -62,6 +62,7 @@ describe('The operations API', () => {
       ['GET', '/queues'],
       ['GET', '/relay'],
       ['GET', '/problems'],
+      ['GET', '/status'],
       ['GET', '/consumers'],
       ['GET', '/held-subjects'],
       ['GET', '/refused-events'],
@@ -240,7 +241,7 @@ describe('The operations API', () => {
 
   it('requests and cancels rebuilds of projections', async () => {
     const idle = { service: 'voucher', name: 'thing', category: 'thing', view: 'things', rebuild: null };
-    expect((await system.call('GET', '/projections')).body).to.deep.equal({ data: [idle], unavailable: ['payment'] });
+    expect((await system.call('GET', '/projections')).body).to.deep.equal({ data: [idle], unavailable: ['payment', 'billing'] });
     expect(await codeOf('DELETE', '/projections/thing/rebuild')).to.deep.equal([409, 'rebuild_not_running']);
     const { status, body } = await system.call('POST', '/projections/thing/rebuild');
     expect(status).to.equal(202);
@@ -266,7 +267,10 @@ describe('The operations API', () => {
     for (let n = 0; n < 19; n += 1) await add(10, '100 milliseconds');
     await add(10, '20 seconds', 4);
     await add(90, '1 second');
-    await system.database.query({ text: 'insert into eventing.lag_samples (at, pending, lag_seconds) values (now(), 5, 1)' });
+    await system.database.query({
+      text: `insert into eventing.samples (consumer, at, service, pending, lag_seconds, failed, dead_letters, unrouted)
+             values ('voucher', now(), 'voucher', 5, 1, 0, 0, 0)`,
+    });
     const activity = async (minutes: number, service = 'voucher') => {
       const { body } = await system.call('GET', `/activity?minutes=${minutes}&service=${service}`);
       return body.data[0] as unknown as ActivityResponse;
