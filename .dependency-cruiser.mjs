@@ -200,8 +200,8 @@ const eventing = [
   {
     name: 'internals-are-for-the-kits-and-the-console',
     comment:
-      'The internal entry of eventing is for service-kit, http-kit, console and operations, which work on its tables and queues. Other packages use the public entries.',
-    from: { path: anyWorkspace, pathNot: '^packages/(?:eventing|service-kit|http-kit|console|operations)/' },
+      'The internal entry of eventing is for service-kit, http-kit, console, operations and cli, which work on its tables and queues. Other packages use the public entries.',
+    from: { path: anyWorkspace, pathNot: '^packages/(?:eventing|service-kit|http-kit|console|operations|cli)/' },
     to: { path: '^packages/eventing/src/event-sourcing/internal\\.ts$' },
   },
   {
@@ -222,7 +222,7 @@ const eventing = [
       'Only the database adapters and the entry for event-sourced services may import database clients, including their types. Only tracing.ts and its loader import OpenTelemetry, which is optional.',
     from: {
       path: '^packages/eventing/src/',
-      pathNot: '^packages/eventing/src/(?:event-sourcing/|clients/|(?:cli|core/tracing|core/opentelemetry)\\.c?ts$)',
+      pathNot: '^packages/eventing/src/(?:event-sourcing/|clients/|(?:commands|core/tracing|core/opentelemetry)\\.c?ts$)',
     },
     to: {
       path: ['(?:^|/)node_modules/', '^packages/eventing/'],
