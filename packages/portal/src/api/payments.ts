@@ -35,7 +35,7 @@ const isProviderList = (list: unknown): list is readonly OfferedProvider[] =>
   Array.isArray(list) &&
   list.every((each?: Partial<OfferedProvider> | null) => typeof each?.name === 'string' && typeof each.label === 'string');
 
-/** Undefined while they load. After any other answer there are none: a service of 0.4.0 lacks the route, and an extension may have taken it. */
+/** Undefined while they load. After any other answer there are none, because an extension may have taken the route. */
 export const useOfferedProviders = (enabled = true): readonly OfferedProvider[] | undefined => {
   const { data, isFetched } = useQuery({ ...providersQuery, enabled, retry: false, staleTime: 60_000 });
   if (isProviderList(data?.data)) return data.data;

@@ -1,4 +1,4 @@
-// A service of 0.5.0 lacks these routes, and an extension may have taken them. After any other answer, the policy is unknown.
+// An extension may have taken these routes. After any other answer, the policy is unknown.
 import type { OrderPolicyResponse, PaymentPolicyResponse } from '@ordermill/contracts';
 import { useQuery } from '@tanstack/react-query';
 import { queryOf } from './request.js';

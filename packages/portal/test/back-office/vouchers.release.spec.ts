@@ -151,7 +151,7 @@ describe('The tab Vouchers', () => {
 
   it('does not take a failed lookup for an unknown customer, or for a healthy system', async () => {
     const { page } = await visit(url);
-    await page.route(/\/api\/(orders\?.*userId=|ops\/queues)/, (route) => route.fulfill({ status: 400, body: '' }));
+    await page.route(/\/api\/(orders\?.*userId=|ops\/status)/, (route) => route.fulfill({ status: 400, body: '' }));
     await signIn(page, 'admin', '/shop');
     await page.getByText('The system needs attention').waitFor();
     await openTab(page, 'Vouchers');

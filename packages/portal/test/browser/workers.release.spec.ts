@@ -56,7 +56,7 @@ const sagas = `
 
 /** Deletes two waiting events, runs the checks for which the console would take minutes, and prints the gauge. */
 const loss = `
-  import { Accounts, listLostEvents, ServiceDatabase } from '@ordermill/console/internal';
+  import { LossChecker, listLostEvents, ServiceDatabase } from '@ordermill/console/internal';
   import { createEventing } from '@ordermill/eventing';
   import { fromPg } from '@ordermill/eventing/pg';
   import { Operations } from '@ordermill/operations';
@@ -74,11 +74,11 @@ const loss = `
   await until(async () => (await billing.relay()).pending === 0);
   await billing.query({ text: "delete from eventing.jobs where consumer = 'billing.letters'" });
   await eventing.resume('letters');
-  const accounts = new Accounts({ databases: [billing], namespace: 'ordermill', intervalMs: 0 });
-  await until(() => accounts.check().then(() => listLostEvents(accounts, { limit: 9 })), ({ data }) => data.length === 2);
+  const checker = new LossChecker({ databases: [billing], namespace: 'ordermill', intervalMs: 0 });
+  await until(() => checker.check().then(() => listLostEvents(checker, { limit: 9 })), ({ data }) => data.length === 2);
   new Operations({ databases: { billing: process.argv[1] }, broker: 'postgres', authenticate: () => undefined });
   console.log((await register.getSingleMetricAsString('ordermill_lost_events')).replaceAll('\\n', ';'));
-  setInterval(() => accounts.check(), 500);`;
+  setInterval(() => checker.check(), 500);`;
 
 /** Its handler has been failing for ten minutes. Prints the gauge. */
 const retry = `
