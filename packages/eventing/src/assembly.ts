@@ -56,7 +56,7 @@ const confirmMs = { broker: 6_000, inProcess: 2_000 };
 const throttleAfter = 100;
 
 /** Opens the bus of a service, and puts its runtime together. */
-export const assemble = <Tx>(setup: Setup<Tx>): { readonly bus: EventBus; readonly runtime: ServiceRuntime } => {
+export const assemble = <Tx>(setup: Setup<Tx>): { readonly bus: EventBus | undefined; readonly runtime: ServiceRuntime } => {
   const { options, namespace, log, reports, busOptions } = setup;
   const { eventsMs = defaults.eventsMs, inboxMs = defaults.inboxMs } = options.retention ?? {};
   const consumers = setup.consumers.filter(({ isEmpty }) => !isEmpty);
@@ -72,7 +72,7 @@ export const assemble = <Tx>(setup: Setup<Tx>): { readonly bus: EventBus; readon
     transport === 'process'
       ? undefined
       : new PostgresBus({ database, namespace, isBesideBroker: transport === 'rabbitmq', ...busOptions });
-  const bus = openRabbitMq(setup) ?? postgresBus ?? setup.joinProcess();
+  const bus = transport === 'process' ? setup.joinProcess() : openRabbitMq(setup);
   const inboxOf: Stores<Tx>['inboxOf'] = (consumer, tracker) =>
     new TransactionInbox({
       database,

@@ -1,4 +1,4 @@
-import type { ConsumerInput } from './consumers/consumer-input.js';
+import type { ConsumerDefinition } from './consumers/sources.js';
 import type { DatabaseClient } from './core/database-client.js';
 import type { OnError } from './core/errors.js';
 import { repeatingTimersFeature } from './features/cron/repeating-timers.js';
@@ -15,7 +15,7 @@ import { removeSagas } from './features/sagas/stored-sagas.js';
 
 export interface ServiceRuntimeOptions extends Omit<RuntimeOptions, 'consumers'> {
   /** `schedules` need a consumer with slots (`places`). */
-  readonly consumers: readonly (ConsumerInput & JobsOfConsumer & { readonly schedules?: readonly DeclaredSchedule[] })[];
+  readonly consumers: readonly (ConsumerDefinition & JobsOfConsumer & { readonly schedules?: readonly DeclaredSchedule[] })[];
   /** Receives the errors of sagas and tracked jobs. If it is absent, the service supports neither. */
   readonly onSagaError?: OnError;
 }

@@ -8,7 +8,7 @@ import { unlessAborted, withDeadline } from './core/background.js';
 import { shortNameOf } from './core/consumer-names.js';
 import { DatabaseUnavailable, type Queryable, untilAborted, withDeadlines } from './core/database-client.js';
 import type { CloudEvent } from './core/event.js';
-import type { EventBus, Problem } from './core/ports.js';
+import { type EventBus, isConnected, type Problem } from './core/ports.js';
 import { InvalidValue } from './core/validation.js';
 import type { ServiceRuntime } from './features.js';
 import type { ServiceLog, Written } from './outbox/log.js';
@@ -21,11 +21,11 @@ import { hosts } from './runtime/hosts.js';
 import { MissingConsumers } from './runtime/missing-consumers.js';
 import { checkReachable } from './runtime/options.js';
 import { type EventingStatus, readStoredStatus } from './runtime/status.js';
-import { LocalBus } from './transports/in-process/local-bus.js';
+import { InProcessEventBus } from './transports/in-process/bus.js';
 
 /** What `start` has opened. */
 interface Running {
-  readonly bus: EventBus;
+  readonly bus: EventBus | undefined;
   readonly runtime: ServiceRuntime;
   /** Aborting it ends the library's own statements. */
   readonly statementsAbort: AbortController;
@@ -58,7 +58,7 @@ export class Lifecycle<Tx> {
   private prepared: Promise<unknown> | undefined;
   /** Set while a start has finished and `stop` has not been called. */
   private started: Running | undefined;
-  private local: LocalBus | undefined;
+  private local: InProcessEventBus | undefined;
   private runtime: ServiceRuntime | undefined;
   private stopped: Promise<void> | undefined;
   /** Runs the library's own statements. They reject once the service has stopped. */
@@ -127,9 +127,9 @@ export class Lifecycle<Tx> {
     ]);
     const { pending = 0, lagSeconds = 0 } = relay ?? {};
     const all = [...own, ...problems];
-    const isConnected =
+    const canConnect =
       relay !== undefined && !all.some(({ code }) => code === 'database_unavailable' || code === 'broker_disconnected');
-    const ready = runtime !== undefined && runtime === this.started?.runtime && isConnected;
+    const ready = runtime !== undefined && runtime === this.started?.runtime && canConnect;
     return { ready, attached: runtime?.attached ?? false, pending, lagSeconds, paused: paused.map(shortNameOf), problems: all };
   }
 
@@ -214,14 +214,14 @@ export class Lifecycle<Tx> {
   }
 
   /** From now on, other services of this process wait for this one to start before they publish events that it handles. */
-  private joinProcess(): LocalBus {
+  private joinProcess(): InProcessEventBus {
     const { options, namespace, consumers } = this.setup;
     const ownExchange = `${namespace}.events`;
     const bindings = () =>
       consumers.map(({ handlers }) => ({ exchange: handlers.options.exchange ?? ownExchange, patterns: handlers.patterns }));
     const service = { name: `${namespace}.${options.service}`, bindings };
     const deadLetters = new PostgresDeadLetterStore(() => withDeadlines(this.statements));
-    return new LocalBus(deadLetters, { namespace, service, ...this.busOptions() });
+    return new InProcessEventBus(deadLetters, { namespace, service, ...this.busOptions() });
   }
 
   private busOptions(): BusOptions {
@@ -244,7 +244,7 @@ const waitUntilAttached = async ({ runtime, bus }: Running, signal: AbortSignal)
   const deadline = performance.now() + attachTimeoutMs;
   for (;;) {
     if (runtime.refusal) throw runtime.refusal;
-    const isAttached = runtime.attached && bus.connected;
+    const isAttached = runtime.attached && isConnected(bus);
     if (isAttached || performance.now() > deadline) return;
     await sleep(attachPollMs, undefined, { signal });
   }
@@ -255,7 +255,7 @@ const shutDown = async (running: Running, timeoutMs: number, onError: (error: un
   const { runtime, bus, statementsAbort } = running;
   const finish = async (): Promise<void> => {
     await runtime.drain().catch(onError);
-    await bus.close();
+    await bus?.close();
     await runtime.relay.drain();
   };
   const finished = finish();
@@ -268,7 +268,7 @@ const shutDown = async (running: Running, timeoutMs: number, onError: (error: un
   });
   await withDeadline(finished, graceMs.afterAbort, () => undefined);
   statementsAbort.abort(new DatabaseUnavailable('the service has stopped'));
-  await withDeadline(finished, graceMs.afterStatements, () => bus.destroy?.());
+  await withDeadline(finished, graceMs.afterStatements, () => bus?.destroy?.());
   await withDeadline(finished, graceMs.afterBroker, () =>
     onError(new Error('stop() could not close the connections to the broker')),
   );

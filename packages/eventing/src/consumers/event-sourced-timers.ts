@@ -7,7 +7,6 @@ import { retriedForever } from '../engine/retry-policy.js';
 import type { ServiceLog } from '../outbox/log.js';
 import { ClaimLoop } from '../queue/claim-loop.js';
 import { QueueReader, type QueueReaderOptions } from '../queue/reader.js';
-import { readTimersStatus, type TimersStatus } from '../queue/timer-status.js';
 import { defaultTimersTable, type TimerId, timerOf } from '../queue/timers.js';
 
 /** What a handler receives when a timer is due. */
@@ -22,8 +21,7 @@ export interface TimersOptions {
   readonly handle: (timer: CloudEvent) => Promise<unknown>;
   /** Whether timers of a type may be slow. Slow timers run separately, so that other timers do not wait for them. */
   readonly isSlow?: (type: string) => boolean;
-  /** Whether a permanent error stops a timer. Default false: it is tried again after the last delay of `policy`. */
-  readonly parksRejected?: boolean;
+  /** A timer that keeps failing, even with a permanent error, is tried again after the last delay. */
   readonly policy: RetryPolicy;
   /**
    * How long a claim lasts in milliseconds, default 3,500. After a crash, another process fires the timers at most 1,500 ms after the claim has
@@ -52,13 +50,11 @@ const capacities = { slow: 50, fast: 500 };
  */
 export class Timers extends QueueReader {
   private readonly slowReaders: Map<string, QueueReader>;
-  private readonly readStatus: () => Promise<TimersStatus>;
 
   constructor(options: TimersOptions) {
     const slowReaders = new Map<string, QueueReader>();
     super(inBatches(options, slowReaders));
     this.slowReaders = slowReaders;
-    this.readStatus = () => readTimersStatus(options.log, options.policy);
     options.log.onCommit(({ nextTimer, consumer }) => {
       if (consumer === undefined) this.expectSet(nextTimer);
     });
@@ -74,23 +70,18 @@ export class Timers extends QueueReader {
     super.expectSet(due);
     for (const reader of this.slowReaders.values()) reader.expect(due);
   }
-
-  status(): Promise<TimersStatus> {
-    return this.readStatus();
-  }
 }
 
 const readerOptionsOf = (options: TimersOptions, process: Processor): QueueReaderOptions => {
-  const { log, policy, parksRejected, claimMs = defaultTimersTable.claimMs, isPaused, offsetMs, onFailure } = options;
+  const { log, policy, claimMs = defaultTimersTable.claimMs, isPaused, offsetMs, onFailure } = options;
   const onError = (error: unknown): void => options.onError?.(error);
-  const finalReasons = parksRejected ? (['crashed', 'rejected'] as const) : (['crashed'] as const);
   return {
     database: log.database,
     consumer: log.service,
     table: { ...defaultTimersTable, claimMs },
     loop: options.loop ?? new ClaimLoop(log.database, onError),
     process: async (messages, signal) =>
-      (await process(messages, signal)).map((outcome) => retriedForever(policy, outcome, finalReasons)),
+      (await process(messages, signal)).map((outcome) => retriedForever(policy, outcome, ['crashed'])),
     capacity: () => (isPaused?.() ? 0 : capacities.fast),
     offsetMs,
     onSettled: ({ key, rounds }, outcome) => {

@@ -28,7 +28,7 @@ export class EventSourcedRepository<State, Event extends DomainEvent, Row extend
     private readonly unitOfWork: PostgresUnitOfWork,
     private readonly definition: EventSourced<State, Event, Row>,
   ) {
-    unitOfWork.categories?.add(definition.category);
+    unitOfWork.categories.add(definition.category);
   }
 
   /**

@@ -47,8 +47,8 @@ const longestConflictMs = 10_000;
  */
 export class PostgresUnitOfWork extends Inbox {
   override readonly service: string;
-  /** The categories of streams of the repositories that use this unit of work. It is optional only so that existing fakes in tests keep working. */
-  readonly categories?: Set<string> = new Set<string>();
+  /** The categories of streams of the repositories that use this unit of work. */
+  readonly categories = new Set<string>();
   private readonly ambient = new AsyncLocalStorage<Ambient>();
   private readonly reader: StreamReader;
   private readonly committer: Committer;

@@ -1,6 +1,6 @@
 import { withDeadline } from '../core/background.js';
 import type { CloudEvent } from '../core/event.js';
-import { type EventBus, RefusedEvent } from '../core/ports.js';
+import { type EventBus, isConnected, RefusedEvent } from '../core/ports.js';
 import type { Parameter } from '../postgres/sql.js';
 import { type LogEntry, type LogPage, readLog } from './log.js';
 import { isLater } from './log-cursor.js';
@@ -12,7 +12,7 @@ import type { Copied, TableBus } from './table-bus.js';
 
 interface LogPublisherOptions {
   readonly lease: Lease;
-  readonly bus: EventBus;
+  readonly bus: EventBus | undefined;
   readonly tables?: TableBus | undefined;
   readonly signal: LogSignal;
   readonly mayPublish: (page: LogPage) => Promise<boolean>;
@@ -33,9 +33,6 @@ const maxSpan = 20_000;
 // The checkpoint moves after this many rows of other services, because every count of the backlog starts there.
 const maxUnstoredRows = 2_000;
 
-/** Whether a bus confirms an event only once the handlers have finished it. `LocalBus` says so with a property of this name. */
-export const confirmsWhenHandled = (bus: EventBus): boolean => 'confirmsWhenHandled' in bus;
-
 /** Publishes the log while one lease lasts. The checkpoint passes an event only when the bus has confirmed it, or when it is stored as refused. */
 export class LogPublisher {
   private readonly prefix: ConfirmedPrefix<Checkpoint>;
@@ -52,8 +49,6 @@ export class LogPublisher {
   private readonly subjects = new Map<string, number>();
   /** Whether a confirm waits for the handlers of this process, and for their retries. */
   private readonly awaitsHandlers: boolean;
-  /** With `broker: 'postgres'`, an event is published once it is copied to the tables. */
-  private readonly hasOnlyTables: boolean;
   /** The rows of all services that were read since the checkpoint was last moved past a page. */
   private unstoredRows = 0;
   private unconfirmedBytes = 0;
@@ -63,13 +58,12 @@ export class LogPublisher {
   private connectedAt = performance.now();
 
   constructor(private readonly options: LogPublisherOptions) {
-    const { lease, bus, tables, onError } = options;
+    const { lease, bus, onError } = options;
     this.read = lease.start;
     this.written = lease.start;
     this.prefix = new ConfirmedPrefix(lease.start);
     this.refusals = new Refusals(lease, (event) => this.publishAgain(event), onError);
-    this.awaitsHandlers = confirmsWhenHandled(bus);
-    this.hasOnlyTables = bus === tables;
+    this.awaitsHandlers = bus?.confirmsWhenHandled === true;
   }
 
   /** Whether a publication has failed. */
@@ -88,7 +82,7 @@ export class LogPublisher {
       await this.publishAll();
     } finally {
       // Wait for publications in flight, which could otherwise arrive after the next leader's publications. That leader takes over anyway once the lease expires.
-      const ms = Math.max(milliseconds.lastConfirms, bus.connected ? Math.min(leaseMs, timeLeft()) : 0);
+      const ms = Math.max(milliseconds.lastConfirms, isConnected(bus) ? Math.min(leaseMs, timeLeft()) : 0);
       await withDeadline(Promise.all(this.publishing), ms, () => undefined);
     }
     await this.refusals.store();
@@ -128,7 +122,7 @@ export class LogPublisher {
 
   private canPublish(): boolean {
     const { bus, timeLeft } = this.options;
-    if (bus.connected) this.connectedAt = performance.now();
+    if (isConnected(bus)) this.connectedAt = performance.now();
     return this.failures.length === 0 && timeLeft() > 0 && performance.now() - this.connectedAt < milliseconds.disconnected;
   }
 
@@ -138,7 +132,8 @@ export class LogPublisher {
    */
   private room(): number {
     if (this.unconfirmedBytes >= maxBytes || this.prefix.span >= maxSpan) return 0;
-    return Math.max(0, Math.min(batchSize, this.options.bus.window - this.subjects.size));
+    const window = this.options.bus?.window ?? Infinity;
+    return Math.max(0, Math.min(batchSize, window - this.subjects.size));
   }
 
   /** Reads the next events. Renews the lease and the checkpoint in the same round trip when that is due. */
@@ -185,11 +180,11 @@ export class LogPublisher {
    * same transaction.
    */
   private async copy(page: LogPage, held: ReadonlySet<string>): Promise<ReadonlyMap<LogEntry, Copied | undefined> | undefined> {
-    const { lease, tables, onProgress } = this.options;
+    const { lease, bus, tables, onProgress } = this.options;
     if (!tables) return undefined;
     const entries = page.entries.filter(({ position, event }) => !held.has(position) && !this.refusals.unstoredOf(event.subject));
     if (entries.length === 0) return undefined;
-    const mayMoveCheckpoint = this.hasOnlyTables && this.prefix.span === 0 && entries.length + held.size === page.entries.length;
+    const mayMoveCheckpoint = !bus && this.prefix.span === 0 && entries.length + held.size === page.entries.length;
     const fenceOf = (hasNoRefusals: boolean) => (parameter: Parameter) =>
       lease.renewal(parameter, mayMoveCheckpoint && hasNoRefusals ? page.reached : undefined);
     const events = entries.map(({ event }) => event);
@@ -207,7 +202,7 @@ export class LogPublisher {
     const { bus, tables } = this.options;
     const [copied] = (await tables?.copy([event])) ?? [];
     if (copied instanceof RefusedEvent) throw copied;
-    if (!this.hasOnlyTables) await bus.publish(event, true, copied);
+    await bus?.publish(event, true, copied);
   }
 
   private publish(
@@ -243,7 +238,8 @@ export class LogPublisher {
     };
     const outcome = this.refusals.unstoredOf(subject) ?? copied;
     if (outcome instanceof RefusedEvent) return hold(outcome);
-    if (this.hasOnlyTables) return confirm();
+    // With `broker: 'postgres'`, an event is published once it is copied to the tables.
+    if (!bus) return confirm();
     const publishing = bus.publish(event, BigInt(position) <= this.inherited, outcome).then(confirm, hold);
     this.subjects.set(subject, (this.subjects.get(subject) ?? 0) + 1);
     this.unconfirmedBytes += bytes;

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { keepRunning, pausedFor } from '../core/background.js';
 import { messageOf } from '../core/database-client.js';
-import type { EventBus, Problem } from '../core/ports.js';
+import { type EventBus, isConnected, type Problem } from '../core/ports.js';
 import { explainMissingSchema } from '../postgres/schema-errors.js';
 import type { Parameter } from '../postgres/sql.js';
 import { readMark } from './log-mark.js';
@@ -15,8 +15,9 @@ import type { TableBus } from './table-bus.js';
 
 export interface RelayOptions {
   readonly log: ServiceLog;
-  readonly bus: EventBus;
-  /** Fills the queues in the database. It can be `bus` itself. */
+  /** Undefined when all queues are in the database. */
+  readonly bus: EventBus | undefined;
+  /** Fills the queues in the database. */
   readonly tables?: TableBus | undefined;
   /** Asked before taking the lease, and with each page before it is published. With false, the events wait for another process. */
   readonly mayPublish?: (page?: LogPage) => Promise<boolean>;
@@ -102,7 +103,7 @@ export class Relay {
     const { bus, log } = this.options;
     const ms = performance.now() - this.progressAt;
     if (ms < milliseconds.stalled || this.stopping.signal.aborted) return [];
-    if (bus.problems?.().some(({ code }) => code !== 'topology_incomplete')) return [];
+    if (bus?.problems?.().some(({ code }) => code !== 'topology_incomplete')) return [];
     const why =
       this.lastError === undefined
         ? 'It is waiting for the database or the broker to respond.'
@@ -114,7 +115,7 @@ export class Relay {
   private async serve(): Promise<void> {
     const { signal } = this.stopping;
     while (!signal.aborted) {
-      if (!this.options.bus.connected || performance.now() < this.standsBackUntil) await pausedFor(milliseconds.poll, signal);
+      if (!isConnected(this.options.bus) || performance.now() < this.standsBackUntil) await pausedFor(milliseconds.poll, signal);
       else if (await this.lead()) return;
       else await pausedFor(milliseconds.leadRetry, signal);
     }
@@ -125,7 +126,7 @@ export class Relay {
     const { log, mayPublish = always } = this.options;
     const { database, service } = log;
     let newest: bigint | undefined;
-    while (!this.hasFinished && this.options.bus.connected && this.timeLeft() > 0) {
+    while (!this.hasFinished && isConnected(this.options.bus) && this.timeLeft() > 0) {
       newest ??= BigInt((await readMark(database)).newest);
       const { checkpoint } = await readStoredRelay(database, service);
       const { first } = await countUnread(database, service, checkpoint);

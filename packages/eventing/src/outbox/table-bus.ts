@@ -1,5 +1,5 @@
 import type { CloudEvent } from '../core/event.js';
-import type { EventBus, RefusedEvent } from '../core/ports.js';
+import type { RefusedEvent } from '../core/ports.js';
 import type { Parameter } from '../postgres/sql.js';
 
 /**
@@ -11,7 +11,7 @@ export type Fence = (parameter: Parameter) => string;
 export type Copied = RefusedEvent | readonly string[];
 
 /** What the relay needs of a bus whose queues are tables of the same database. */
-export interface TableBus extends EventBus {
+export interface TableBus {
   /** SQL: a text that changes whenever a subscription does. */
   readonly revision: (parameter: Parameter) => string;
   /** Copies events to their queues. `hasNoRefusals` tells `fenceOf` that no event was refused. Resolves with undefined if the fence fails. */

@@ -64,7 +64,7 @@ export const moveLettersToJobs = async (
   // The key is appended as text, because PostgreSQL's JSON functions refuse an envelope that contains NUL. So the closing brace becomes
   // a comma: `{"envelope":…}` turns into `{"envelope":…,`, and null or `{}` into `{`.
   const unclosedLetterJson = `coalesce(left(nullif(${letterJson}, '{}'), -1) || ',', '{')`;
-  const rows = await database.query<{ id: string; tracks: number | string }>({
+  const rows = await database.query<{ id: string }>({
     text: `with moved as (
              delete from eventing.dead_letters where service = $1::text and letter_id = any (${arrayIn('$2', 'uuid')}) returning *)
            insert into eventing.jobs (consumer, due, event_id, type, subject, body, envelope)
@@ -72,7 +72,7 @@ export const moveLettersToJobs = async (
              coalesce($4::text, event_id, ''), coalesce($5::text, type, ''), coalesce($6::text, subject, ''),
              coalesce(decode($3::text, 'base64'), body),
              ${unclosedLetterJson} || '"earlier":' || ${earlierJson}::text || '}'
-           from moved returning id::text as id, (to_regclass('eventing.job_results') is not null)::integer as tracks`,
+           from moved returning id::text as id`,
     values: [
       consumer,
       `{${letterIds.join()}}`,
@@ -80,10 +80,8 @@ export const moveLettersToJobs = async (
       ...[eventId, type, subject].map((text) => text && storable(text)),
     ],
   });
-  // The console also works on schemas without eventing.job_results, the table of tracked jobs. `tracks` is 1 if that table exists.
-  const hasJobResultsTable = Number(rows[0]?.tracks) === 1;
   // `getJob` finds a job by its source. A letter has no column for it, so it is copied from the record of the job's failure.
-  if (hasJobResultsTable)
+  if (rows.length > 0)
     await database.query({
       text: `update eventing.jobs
              set source = (select source from eventing.job_results where event_id = jobs.event_id and consumer = jobs.consumer and state = 'failed' limit 1)

@@ -98,10 +98,6 @@ export class QueueReader implements Source {
     setMaxListeners(0, this.stopping.signal);
   }
 
-  get attached(): boolean {
-    return !this.stopping.signal.aborted;
-  }
-
   get consumer(): string {
     return this.options.consumer;
   }
@@ -116,7 +112,7 @@ export class QueueReader implements Source {
   }
 
   start(): void {
-    if (!this.attached || this.isStarted) return;
+    if (this.stopping.signal.aborted || this.isStarted) return;
     this.isStarted = true;
     this.store.start?.();
     this.options.loop.add(this);
@@ -379,12 +375,12 @@ export class QueueReader implements Source {
       return this.repeat(() => store.complete(job));
     // In the usual case, one statement replaces the job with its dead letter. Otherwise the letter is stored first, and then the row is
     // held (if it names the letter) or completed.
-    if (!letterId && !broker?.park) return this.excluding(write(() => store.deadLetter({ job, message, failure })));
+    if (!letterId && !broker) return this.excluding(write(() => store.deadLetter({ job, message, failure })));
     const letter = { ...failure, ...(letterId && { letterId }) };
     await this.excluding(
       write(
         () =>
-          broker?.park?.(message, letter, this.stopping.signal) ??
+          broker?.park(message, letter, this.stopping.signal) ??
           storeDeadLetter(options.database, options.consumer, message, letter),
       ),
     );

@@ -8,7 +8,7 @@ import { listRefusedEvents } from '../outbox/refused-events.js';
 import { readRelayStatus } from '../outbox/relay-status.js';
 import { readInstances } from '../postgres/instances.js';
 import { hasOpenJobs, readMsUntilDue } from '../queue/counts.js';
-import { LocalBus } from '../transports/in-process/local-bus.js';
+import { InProcessEventBus } from '../transports/in-process/bus.js';
 import type { ServiceParts } from './parts.js';
 
 /** Whether no work is left. `revision` changes whenever work has been done. */
@@ -46,7 +46,7 @@ export class PendingWork {
 
   start(): void {
     this.isRunning = true;
-    if (this.service.bus instanceof LocalBus) local.add(this);
+    if (this.service.bus instanceof InProcessEventBus) local.add(this);
   }
 
   stop(): void {
@@ -58,7 +58,7 @@ export class PendingWork {
   async idle(): Promise<void> {
     await untilQuiet(async () => {
       if (local.has(this)) return this.lookAtProcess();
-      if (this.service.bus === this.service.tables && this.isRunning) return this.lookAtNamespace();
+      if (!this.service.bus && this.isRunning) return this.lookAtNamespace();
       throw new Error(
         "idle() needs a service that runs without RabbitMQ: call start() first, and leave out `broker` or set it to 'memory'",
       );

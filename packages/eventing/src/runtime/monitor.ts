@@ -14,7 +14,7 @@ import { readStoredStatus } from './status.js';
 
 /** The parts that know of other instances. */
 interface Peers {
-  readonly presence: Presence | undefined;
+  readonly presence: Presence;
   readonly precedence: Precedence;
   readonly coverage: Coverage | undefined;
 }
@@ -46,8 +46,8 @@ export class Monitor {
     const ofConsumers = consumers.flatMap(problemsOf);
     const { presence, precedence, coverage } = this.peers;
     const whyWaiting = precedence.isYielding ? precedence.problems : (coverage?.problems() ?? []);
-    const ofPeers = [...(presence?.problems ?? []), ...whyWaiting];
-    return [...(bus.problems?.() ?? []), ...ofConsumers, ...loop.problems(), ...relay.problems(), ...ofPeers];
+    const ofPeers = [...presence.problems, ...whyWaiting];
+    return [...(bus?.problems?.() ?? []), ...ofConsumers, ...loop.problems(), ...relay.problems(), ...ofPeers];
   }
 
   /** Like `problems`, but first looks for work that is waiting elsewhere. `readStoredStatus` finds the remaining problems. Never rejects. */
@@ -174,7 +174,7 @@ const problemsOf = ({ definition: { name }, engine, receiver, readers, attached 
   const heldBack = `${name} is not taking work in this instance, because an event that was running during a crash has to run alone to find out whether it caused the crash. Other instances continue.`;
   // The receiver and the readers can all report refused copies. The receiver comes first, because it also stores the readers' dead
   // letters and its message names the queue.
-  const refusals = [receiver, ...readers.values()].map((reader) => reader?.problems?.() ?? []);
+  const refusals = [receiver, ...readers.values()].map((reader) => reader?.problems() ?? []);
   return [
     ...(attached ? [] : [{ code: 'consumer_detached', message: detached }]),
     ...(backpressure.isHeldBack ? [{ code: 'crash_isolation', message: heldBack }] : []),

@@ -14,8 +14,9 @@ import type { PostgresBus } from '../transports/postgres/bus.js';
 export interface RuntimeContext {
   readonly log: ServiceLog;
   readonly namespace: string;
-  readonly bus: EventBus;
-  /** Fills the queues in the database. It can be `bus` itself. */
+  /** Undefined when all queues are in the database. */
+  readonly bus: EventBus | undefined;
+  /** Fills the queues in the database. */
   readonly tables: PostgresBus | undefined;
   readonly loop: ClaimLoop;
   /** How far tests have moved the time. */

@@ -22,7 +22,7 @@ export class Reports {
 
   /** A listener that throws does not stop the service. */
   readonly report = (error: unknown, context: ErrorContext): void => {
-    const listener = typeof this.listener === 'function' ? this.listener : printError;
+    const { listener } = this;
     void Promise.resolve()
       .then(() => listener(error, context))
       .catch(printError);

@@ -4,9 +4,7 @@
 import type { RunningConsumer } from '../consumers/running-consumer.js';
 import type { EventBus } from '../core/ports.js';
 import { isAlive } from '../postgres/instances.js';
-import { LocalBus } from '../transports/in-process/local-bus.js';
-import { PostgresBus } from '../transports/postgres/bus.js';
-import { RabbitMqEventBus } from '../transports/rabbitmq/bus.js';
+import { InProcessEventBus } from '../transports/in-process/bus.js';
 import type { Part, RuntimeContext } from './parts.js';
 import type { Precedence } from './precedence.js';
 import { isBound } from './presence.js';
@@ -75,10 +73,9 @@ export class Routes implements Part {
   }
 }
 
-const transportOf = (bus: EventBus): Transport => {
-  if (bus instanceof RabbitMqEventBus) return 'rabbitmq';
-  if (bus instanceof PostgresBus) return 'postgres';
-  return bus instanceof LocalBus ? 'process' : 'custom';
+const transportOf = (bus: EventBus | undefined): Transport => {
+  if (!bus) return 'postgres';
+  return bus instanceof InProcessEventBus ? 'process' : 'rabbitmq';
 };
 
 /**

@@ -1,12 +1,12 @@
 import { ConsumerCounts } from '../consumers/consumer-counts.js';
-import { type ConsumerInput, definitionOf } from '../consumers/consumer-input.js';
 import { Timers, type TimersOptions } from '../consumers/event-sourced-timers.js';
 import { RunningConsumer } from '../consumers/running-consumer.js';
+import type { ConsumerDefinition } from '../consumers/sources.js';
 import { withDeadline } from '../core/background.js';
 import { type Queryable, withDeadlines } from '../core/database-client.js';
 import type { CloudEvent } from '../core/event.js';
 import { addGauges, counterOf, exportMetrics, type Reading } from '../core/metrics.js';
-import type { EventBus, Failed, Problem, RetryPolicy } from '../core/ports.js';
+import { type EventBus, type Failed, isConnected, type Problem, type RetryPolicy } from '../core/ports.js';
 import type { LogPage, ServiceLog, Written } from '../outbox/log.js';
 import { Relay } from '../outbox/relay.js';
 import { type Expiry, Retention } from '../outbox/retention.js';
@@ -29,26 +29,26 @@ import { ProblemReporter } from './problem-reporter.js';
 import { Routes } from './routes.js';
 
 export interface RuntimeOptions extends Pick<RuntimeContext, 'log' | 'namespace'> {
-  /** The caller closes it after `drain`. */
-  readonly bus: EventBus;
-  /** Fills the queues in the database. It can be `bus` itself. */
+  /** The caller closes it after `drain`. Undefined when all queues are in the database. */
+  readonly bus: EventBus | undefined;
+  /** Fills the queues in the database. */
   readonly tables?: PostgresBus | undefined;
   /** The function with which the bus encodes events. Replays use it too. */
   readonly encode?: PostgresBus['options']['encode'];
-  /** If set, this instance registers itself in eventing.instances. */
-  readonly presence?: Pick<PresenceOptions, 'transport' | 'subscribers' | 'onLate'>;
-  /** For the services of a shop. It needs `presence`. */
+  /** How this instance registers itself in eventing.instances. */
+  readonly presence: Pick<PresenceOptions, 'transport' | 'subscribers' | 'onLate'>;
+  /** For the services of a shop. */
   readonly precedence?: PrecedenceOptions | undefined;
   /** If set, instances wake each other with LISTEN/NOTIFY. */
   readonly listen?: Pick<WakeupsOptions, 'connect' | 'isChosen'> | undefined;
   /** `resultsMs` is how long a consumer keeps the results of its jobs. */
-  readonly consumers: readonly (ConsumerInput & { readonly resultsMs?: number | undefined })[];
+  readonly consumers: readonly (ConsumerDefinition & { readonly resultsMs?: number | undefined })[];
   /** Timers of an event-sourced service. A service made by `createEventing` sets `timers` on its consumers instead. */
   readonly timers?: Pick<TimersOptions, 'inbox' | 'begin' | 'handle' | 'isSlow'> | undefined;
   /** The retries of timers. */
   readonly policy: RetryPolicy;
   /** How far tests have moved the time. */
-  readonly offsetMs?: () => number;
+  readonly offsetMs: () => number;
   readonly inboxMs: number;
   /** More rows to delete. */
   readonly expiries: readonly Expiry[];
@@ -74,18 +74,18 @@ export class Runtime {
   private readonly sampler: Sampler;
   private readonly consumers: readonly RunningConsumer[];
   private readonly timers: Timers | undefined;
-  private readonly presence: Presence | undefined;
+  private readonly presence: Presence;
   private readonly monitor: Monitor;
-  private readonly reporter: ProblemReporter | undefined;
+  private readonly reporter: ProblemReporter;
   private readonly pendingWork: PendingWork;
   private readonly unrouted: Reading;
   private isRunning = false;
   private removeGauges: (() => void) | undefined;
 
   /** Where two parts need each other, the earlier part gets a function that reaches the later part. */
-  constructor(given: RuntimeOptions, features: readonly Feature[] = []) {
+  constructor(given: RuntimeOptions, features: readonly Feature[]) {
     const options = { ...given, log: withStatementDeadlines(given.log) };
-    const { log, namespace, bus, tables, policy, offsetMs = (): number => 0 } = options;
+    const { log, namespace, bus, tables, policy, offsetMs } = options;
     this.options = options;
     log.onCommit((written) => this.announce(written));
 
@@ -108,7 +108,7 @@ export class Runtime {
     const service = { ...context, policy, relay, consumers, timers, parts, queueTables: this.queueTables };
     this.presence = createPresence(options, service, this.precedence);
     this.monitor = new Monitor(service, { presence: this.presence, precedence: this.precedence, coverage: this.coverage });
-    this.reporter = this.presence && new ProblemReporter(context, this.monitor);
+    this.reporter = new ProblemReporter(context, this.monitor);
     this.pendingWork = new PendingWork(service);
     this.unrouted = counterOf('ordermill_unrouted_events_total', { service: log.service });
 
@@ -126,7 +126,7 @@ export class Runtime {
 
   /** Whether events can arrive. */
   get attached(): boolean {
-    return this.consumers.length > 0 ? this.consumers.every(({ attached }) => attached) : this.options.bus.connected;
+    return this.consumers.length > 0 ? this.consumers.every(({ attached }) => attached) : isConnected(this.options.bus);
   }
 
   /** Why a consumer cannot attach until an operator acts. */
@@ -147,7 +147,7 @@ export class Runtime {
   async attach(): Promise<void> {
     exportMetrics();
     this.removeGauges ??= addGauges(() => this.monitor.readGauges());
-    if (this.presence) await Promise.all([this.presence.begin(), this.wakeups?.start()]);
+    await Promise.all([this.presence.begin(), this.wakeups?.start()]);
     await Promise.all(this.consumers.map(({ engine }) => engine.backpressure.pause.start()));
     await Promise.all(this.consumers.map((consumer) => consumer.attach()));
     if (this.coverage) await announceSubscriptions();
@@ -156,7 +156,7 @@ export class Runtime {
   /** Starts publishing, timers, retention and the reading of queues in the database. */
   start(): void {
     const { relay, parts, sampler, presence, reporter, consumers, pendingWork } = this;
-    for (const part of [relay, ...parts, sampler, presence, reporter, ...consumers, pendingWork]) part?.start?.();
+    for (const part of [relay, ...parts, sampler, presence, reporter, ...consumers, pendingWork]) part.start?.();
     this.isRunning = true;
   }
 
@@ -165,12 +165,12 @@ export class Runtime {
     this.pendingWork.stop();
     this.isRunning = false;
     this.removeGauges?.();
-    this.reporter?.stop();
+    this.reporter.stop();
     // The parts that run handlers drain together, so that none of them takes new work while another is waiting for a handler.
     await Promise.all([...this.parts, ...this.consumers].map(async (part) => part.drain?.()));
     await withDeadline(this.relay.drain(), this.options.longestConfirmMs, () => undefined);
     // These outlast the relay, which still counts unrouted events, publishes as this instance and wakes other instances.
-    await Promise.all([this.sampler.drain(), this.presence?.drain(), this.wakeups?.drain()]);
+    await Promise.all([this.sampler.drain(), this.presence.drain(), this.wakeups?.drain()]);
   }
 
   /** Aborts the handlers that keep `drain` from resolving. Returns their number. */
@@ -210,7 +210,7 @@ export class Runtime {
   }
 
   /** Called when the relay has filled these consumers' tables. Other instances need a wake-up too, because they may have free slots. */
-  private expect(names: ReadonlySet<string>, hasWokenOthers = false): void {
+  private expect(names: ReadonlySet<string>, hasWokenOthers: boolean): void {
     for (const name of names) {
       const wakeup = { kind: 'queue', name, due: Date.now() } as const;
       this.wake(wakeup);
@@ -243,19 +243,18 @@ export class Runtime {
 /** A consumer subscribes to the bus, and passes each message to its handlers. */
 const createConsumers = (
   options: RuntimeOptions,
-  { bus, tables, ...context }: RuntimeContext,
+  { tables, ...context }: RuntimeContext,
   features: readonly Part[],
   sampler: Sampler,
-  presence: () => Presence | undefined,
+  presence: () => Presence,
 ): readonly RunningConsumer[] =>
-  options.consumers.map(definitionOf).map((definition) => {
+  options.consumers.map((definition) => {
     const counts = new ConsumerCounts(context.log.service, definition.name, sampler, options.onFailure);
     return new RunningConsumer(definition, counts, {
       ...context,
       features,
-      bus: bus === tables ? undefined : bus,
       isFilledByRelays: tables !== undefined,
-      queueId: () => presence()?.queues.get(definition.name),
+      queueId: () => presence().queues.get(definition.name),
       onTimerFailure: options.onTimerFailure,
       onError: (error) => options.onError(error, 'consumer', definition.name),
     });
@@ -269,7 +268,7 @@ const createWakeups = (options: RuntimeOptions, onWakeup: WakeupsOptions['onWake
 };
 
 const createCoverage = (options: RuntimeOptions, instanceId: () => string): Coverage | undefined =>
-  options.presence && options.bus instanceof InProcessEventBus
+  options.bus instanceof InProcessEventBus
     ? new Coverage(options, options.bus, instanceId, options.precedence?.services.length ?? 0)
     : undefined;
 
@@ -318,8 +317,7 @@ const createRetention = (options: RuntimeOptions, features: readonly Part[]): Re
   return new Retention({ log, inboxMs, others, onError: errorsOf(options, 'retention') });
 };
 
-const createPresence = (options: RuntimeOptions, service: ServiceParts, precedence: Precedence): Presence | undefined => {
-  if (!options.presence) return undefined;
+const createPresence = (options: RuntimeOptions, service: ServiceParts, precedence: Precedence): Presence => {
   const { log, instanceId, parts } = service;
   return new Presence(service, {
     ...options.presence,

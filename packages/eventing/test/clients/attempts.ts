@@ -10,7 +10,6 @@ import pg from 'pg';
 import { listSchedules, runScheduleNow } from '../../src/features/cron/schedule-rows.js';
 import { type CloudEvent, createEventing, type DatabaseClient, RetryAfter } from '../../src/index.js';
 import { migrateDatabase } from '../../src/postgres/migrate.js';
-import { listNamedTimers } from '../../src/queue/stored-timers.js';
 import { readSaga, requestSagaFailure } from '../../src/features/sagas/stored-sagas.js';
 import { yearly, yearlyRun } from '../features/cron/report-schedule.js';
 import { endBackends } from '../support/test-log.js';
@@ -409,7 +408,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     await until(async () => (await column(waiting)).length === 0);
     expect(await notes()).to.deep.equal([1, 2, 3]);
     expect(await column('select error from eventing.dead_letters order by 1')).to.deep.equal(['Error: run', 'Error: timer']);
-    expect((await listNamedTimers(service.database)).map(({ subject }) => subject)).to.deep.equal(['ü "\\']);
+    expect(await column('select subject from eventing.jobs where key is not null')).to.deep.equal(['ü "\\']);
     expect((await listSchedules(service.database))[0]).to.include({ state: 'waiting', lastResult: 'succeeded' });
     expect(await runScheduleNow(service.database, 'notes.c', 'unknown')).to.equal(false);
   },

@@ -1,7 +1,7 @@
 import { until } from '@ordermill/testbed';
 import { type Accounts, openAccounts } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
-import { Retention } from '../../src/event-sourcing/index.js';
+import { Retention } from '../../src/outbox/retention.js';
 
 const hour = 3_600_000;
 

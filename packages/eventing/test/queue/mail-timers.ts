@@ -1,5 +1,4 @@
 import type pg from 'pg';
-import { listNamedTimers } from '../../src/event-sourcing/internal.js';
 import type { CloudEvent, Eventing } from '../../src/index.js';
 import { type Services, textOf, writeEffect } from '../support/services.js';
 
@@ -21,8 +20,13 @@ export const setTimers = (
     for (const one of timers) await shop.schedule(tx, one);
   });
 
-export const timerKeys = async (services: Services): Promise<string[]> =>
-  (await listNamedTimers(services.database)).map(({ key }) => key);
+/** The timers of named consumers, the earliest first. */
+export const listNamedTimers = (services: Services) =>
+  services.database.query<{ key: string; isRunning: boolean }>({
+    text: `select key, coalesce(claimed_until >= now(), false) as "isRunning" from eventing.jobs where key is not null order by due, id`,
+  });
+
+export const timerKeys = async (services: Services): Promise<string[]> => (await listNamedTimers(services)).map(({ key }) => key);
 
 /** Starts an instance with the consumer `mail`. The handler of `a1` waits for the gate. */
 export const withHandler = (eventing: Eventing<pg.PoolClient>, transaction: boolean, steps: string[], opened: Promise<void>) => {

@@ -3,10 +3,9 @@ import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import type pg from 'pg';
 import { z } from 'zod';
-import { listNamedTimers } from '../../src/event-sourcing/internal.js';
 import { createEventing, type DatabaseClient, type Eventing, InvalidValue } from '../../src/index.js';
 import { gate, Services, subjects, textOf, writeEffect } from '../support/services.js';
-import { hour, once, setTimers, timer, timerKeys, withHandler } from './mail-timers.js';
+import { hour, listNamedTimers, once, setTimers, timer, timerKeys, withHandler } from './mail-timers.js';
 
 describe('A timer of a named consumer', () => {
   let services: Services;
@@ -17,7 +16,7 @@ describe('A timer of a named consumer', () => {
   const keys = () => timerKeys(services);
   const cancel = (key: string): Promise<boolean> => services.database.transaction((tx) => shop.cancel(tx, key));
   const untilClaimed = (count: number): Promise<void> =>
-    until(async () => (await listNamedTimers(services.database)).filter(({ isRunning }) => isRunning).length === count);
+    until(async () => (await listNamedTimers(services)).filter(({ isRunning }) => isRunning).length === count);
 
   describe('on its own', () => {
     beforeEach(async function () {

@@ -1,10 +1,10 @@
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import type pg from 'pg';
-import { cancelTimer, listNamedTimers, runTimerNow } from '../../src/event-sourcing/internal.js';
+import { cancelTimer, runTimerNow } from '../../src/event-sourcing/internal.js';
 import type { CloudEvent, Eventing } from '../../src/index.js';
 import { gate, Services, transports, writeEffect } from '../support/services.js';
-import { hour, setTimers, timer, timerKeys, withHandler } from './mail-timers.js';
+import { hour, listNamedTimers, setTimers, timer, timerKeys, withHandler } from './mail-timers.js';
 
 describe('A timer of a named consumer', () => {
   let services: Services;
@@ -58,7 +58,7 @@ describe('A timer of a named consumer', () => {
         // The second instance has passed the timer when it has handled a later one.
         for (let count = 0; !steps.some((step) => step.startsWith('end b')); count += 1) {
           await set(timer(`b${count}-`));
-          await until(async () => (await listNamedTimers(services.database)).every(({ isRunning }) => isRunning));
+          await until(async () => (await listNamedTimers(services)).every(({ isRunning }) => isRunning));
         }
         go();
         await shop.idle();
@@ -79,15 +79,12 @@ describe('A timer of a named consumer', () => {
       expect([await services.effects(), await keys()]).to.deep.equal([['a1'], []]);
     });
 
-    it('is listed, run and cancelled by an operator', async () => {
+    it('is run and cancelled by an operator', async () => {
       const { database } = services;
       shop.on('mail.due', writeEffect).consumer('mail').on('mail.due', writeEffect);
       await shop.start();
       await set(timer('a1', 2 * hour), timer('b1', hour, 'sms'), timer('c1', hour, null), timer('d1', hour, null));
       expect(await keys()).to.deep.equal(['b', 'a']);
-      const [listed, ...others] = await listNamedTimers(database, { service: 'shop', consumer: 'shop.mail', subject: 'a' });
-      expect(listed).to.include({ service: 'shop', consumer: 'shop.mail', type: 'mail.due', isRunning: false, error: null });
-      expect([others, await listNamedTimers(database, { service: 'sho' })]).to.deep.equal([[], []]);
       for (const key of 'ac') expect(await runTimerNow(database, 'shop', key)).to.equal(true);
       for (const key of 'bd') expect(await cancelTimer(database, 'shop', key)).to.equal(true);
       expect([await runTimerNow(database, 'shop', 'b'), await cancelTimer(database, 'shop', 'd')]).to.deep.equal([false, false]);

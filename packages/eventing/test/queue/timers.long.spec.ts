@@ -2,9 +2,10 @@ import { EventEmitter, once } from 'node:events';
 import { until } from '@ordermill/testbed';
 import { type Accounts, credit, openAccounts } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
-import type { TimersOptions } from '../../src/consumers/event-sourced-timers.js';
+import { Timers, type TimersOptions } from '../../src/consumers/event-sourced-timers.js';
 import type { RetryPolicy } from '../../src/core/ports.js';
-import { byType, type FiredTimer, Timers } from '../../src/event-sourcing/index.js';
+import { byType, type FiredTimer } from '../../src/event-sourcing/index.js';
+import { readTimersStatus } from '../../src/queue/timer-status.js';
 
 const policy: RetryPolicy = { immediateTries: 1, delays: [20], jitter: 0 };
 const soon = (ms = 0): string => new Date(Date.now() + ms).toISOString();
@@ -167,7 +168,7 @@ describe('Timers', () => {
   it('are counted while they fail, because they are not late then', async () => {
     await service.accounts.change('a', () => [credit(1, soon())]);
     await new Promise((failed) => start(service, () => Promise.reject(new Error('not yet')), { onFailure: failed }));
-    expect(await running[0]?.status()).to.include({ failing: 1 });
+    expect(await readTimersStatus(service.unitOfWork, policy)).to.include({ failing: 1 });
   });
 
   it('are kept until they have fired', async () => {

@@ -2,7 +2,7 @@
 import pg from 'pg';
 import { fromPg } from '../../src/clients/pg.js';
 import { Relay } from '../../src/outbox/relay.js';
-import { LocalBus } from '../../src/transports/in-process/local-bus.js';
+import { InProcessEventBus } from '../../src/transports/in-process/bus.js';
 import { RabbitMqEventBus } from '../../src/transports/rabbitmq/bus.js';
 import type { CloudEvent } from '../../src/core/event.js';
 
@@ -26,7 +26,7 @@ const openBus = async () => {
     // The relay sees room, and the publisher has none.
     return Object.defineProperty(bus, 'window', { value: 1_000 });
   }
-  const bus = new LocalBus({ park: () => Promise.resolve() }, { namespace, ...options });
+  const bus = new InProcessEventBus({ park: () => Promise.resolve() }, { namespace, ...options });
   await bus.subscribe({ service: 'mail', patterns: ['#'], batchSize: 1, process: () => new Promise(() => undefined) });
   return bus;
 };

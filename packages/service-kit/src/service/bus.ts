@@ -1,17 +1,17 @@
-import { archiveService } from '@ordermill/contracts';
+import { archiveService } from '@ordermill/contracts/internal';
 import type { Subscribers } from '@ordermill/eventing';
 import {
   type Catalog,
   type Database,
   defaultRetryPolicy,
   formerServicesOf,
-  type InProcessEventBus,
+  InProcessEventBus,
   PostgresDeadLetterStore,
   RabbitMqEventBus,
   servicesOf,
   type Topology,
 } from '@ordermill/eventing/event-sourcing';
-import { LocalBus, withSubscribers } from '@ordermill/eventing/internal';
+import { withSubscribers } from '@ordermill/eventing/internal';
 import type { Logger } from 'pino';
 import { OtherShop } from './database-origin.js';
 import type { VirtualHostGuard } from './virtual-host.js';
@@ -52,7 +52,7 @@ export const inProcessBus = (
   log: Logger,
   namespace = shopNamespace,
 ): InProcessEventBus =>
-  new LocalBus(new PostgresDeadLetterStore(databaseOf), {
+  new InProcessEventBus(new PostgresDeadLetterStore(databaseOf), {
     namespace,
     onError: (err) => log.warn({ err }, 'a message was neither handled nor stored as a dead letter, retrying'),
   });

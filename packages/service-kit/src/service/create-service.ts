@@ -1,5 +1,5 @@
 import { type Database, InProcessEventBus } from '@ordermill/eventing/event-sourcing';
-import { LocalBus, NameConflict } from '@ordermill/eventing/internal';
+import { NameConflict } from '@ordermill/eventing/internal';
 import { checkEnvironment, ExplainedError } from '@ordermill/http-kit';
 import { readHandlerPolicy } from '../config/handler-retries.js';
 import { retentionSettings } from '../config/settings.js';
@@ -19,7 +19,7 @@ export const createService = async <Settings>(
   if (!isTypeOrmService(module)) return withDatabase(module, options, (database) => assembleService(module, database, options));
   if (!options.broker && !(options.bus instanceof InProcessEventBus))
     throw new ExplainedError(`${module.name} would receive no events from RabbitMQ. Pass its URLs as the option broker`);
-  const namespace = options.bus instanceof LocalBus ? options.bus.namespace : undefined;
+  const namespace = options.bus instanceof InProcessEventBus ? options.bus.namespace : undefined;
   return createTypeOrmService(module, { ...options, namespace });
 };
 

@@ -72,8 +72,9 @@ export interface Route {
 export interface Sender {
   readonly database: Queryable;
   readonly namespace: string;
-  readonly bus: EventBus;
-  /** Fills the queues in the database. It can be `bus` itself. */
+  /** Undefined when all queues are in the database. */
+  readonly bus: EventBus | undefined;
+  /** Fills the queues in the database. */
   readonly tables?: PostgresBus | undefined;
 }
 
@@ -93,9 +94,8 @@ export const findRoute = async (
   unconfirmed: number,
 ): Promise<RouteSearch> => {
   const recipient = (await listRecipients(database, consumer)).find((one) => one.namespace === namespace);
-  const hasOnlyTables = bus === tables;
   // The consumer's queue is in the database if the service or the consumer has no broker. Otherwise it is on the bus.
-  if (tables && recipient?.queue && (hasOnlyTables || !recipient.queue.hasBroker)) {
+  if (tables && recipient?.queue && (!bus || !recipient.queue.hasBroker)) {
     const send = sendToTables(tables, consumer, recipient.queue.ordered);
     return {
       type: 'found',
@@ -103,8 +103,8 @@ export const findRoute = async (
     };
   }
 
-  const queue = await bus.findQueue?.(consumer);
-  if (!queue) return recipient && !hasOnlyTables ? { type: 'queue-missing' } : { type: 'unknown-consumer' };
+  const queue = await bus?.findQueue?.(consumer);
+  if (!queue) return recipient && bus ? { type: 'queue-missing' } : { type: 'unknown-consumer' };
   const inTables = recipient ? await countStored(database, consumer) : 0;
   const onBus = Math.max(queue.waiting, unconfirmed - (queue.delayed ?? 0));
   const patterns = recipient?.patterns ?? queue.patterns;

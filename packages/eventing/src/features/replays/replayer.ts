@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { pauseBefore, pausedFor } from '../../core/background.js';
 import { messageOf } from '../../core/database-client.js';
-import { RefusedEvent } from '../../core/ports.js';
+import { isConnected, RefusedEvent } from '../../core/ports.js';
 import { InvalidValue } from '../../core/validation.js';
-import { ConfirmedPrefix, confirmsWhenHandled } from '../../outbox/log-publisher.js';
+import { ConfirmedPrefix } from '../../outbox/log-publisher.js';
 import { countUnread } from '../../outbox/log.js';
 import { readStoredRelay } from '../../outbox/relay-checkpoint.js';
 import type { Parameter } from '../../postgres/sql.js';
@@ -53,7 +53,7 @@ export class Replayer implements Source {
   }
 
   get hasRoom(): boolean {
-    return this.options.bus.connected;
+    return isConnected(this.options.bus);
   }
 
   start(): void {
@@ -166,7 +166,7 @@ class RunningReplay {
       await this.save();
       this.throwIfStopped();
       const confirms = this.send(route, page);
-      if (!confirmsWhenHandled(bus)) await confirms;
+      if (!bus?.confirmsWhenHandled) await confirms;
       this.throwIfStopped();
       const { length } = page.entries;
       if (length === 0) continue;

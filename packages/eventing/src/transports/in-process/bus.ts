@@ -1,54 +1,78 @@
-import { AsyncResource } from 'node:async_hooks';
-import { setMaxListeners } from 'node:events';
-import { pauseBefore, pausedFor } from '../../core/background.js';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { encodeEvent } from '../../core/codec.js';
 import type { CloudEvent } from '../../core/event.js';
 import {
   type ConsumerQueue,
   type DeadLetterStore,
   type EarlierFailures,
+  type Envelope,
   EventBus,
-  type Failure,
-  type Message,
-  type Outcome,
-  type Problem,
-  type Receiver,
-  type Retry,
-  type Subscription,
   forcedHeader,
+  type Receiver,
+  RefusedEvent,
+  type Subscription,
 } from '../../core/ports.js';
-import { attemptsAfter } from '../../engine/attempt-counts.js';
-import { RefusedCopies } from '../../engine/refused-copies.js';
-import { withRootCause } from '../../queue/stored-messages.js';
-import { type Delivery, InProcessQueue, type QueueLengths, type QueueListener } from './queue.js';
-
-interface InProcessOptions {
-  /** Called when a dead letter cannot be stored yet, and when a processor rejects. */
-  readonly onError?: (error: unknown) => void;
-}
+import type { RabbitMqOptions } from '../rabbitmq/bus.js';
+import { withoutData } from '../rabbitmq/encode.js';
+import { type RoutedMessage, routedMessageOf } from '../routed-message.js';
+import { announceChange, awaitService, isAwaited, type LocalService, nextChange, stopAwaiting } from './absences.js';
+import { InProcessQueue, type QueueLengths } from './queue.js';
+import { InProcessReceiver } from './receiver.js';
 
 export type PatternsByConsumer = Readonly<Record<string, readonly string[]>>;
 
+interface InProcessOptions extends Pick<RabbitMqOptions, 'encode' | 'onUnrouted' | 'onError'> {
+  /** Default `ordermill`. */
+  readonly namespace?: string;
+  /** The service of `createEventing`. Undefined for a shop, whose services share a bus. */
+  readonly service?: LocalService;
+}
+
+const restartMs = 2_000;
+
+/** The queues of `createEventing`, by namespace. Instances of a service share them. */
+const namespaces = new Map<string, Map<string, InProcessQueue>>();
+/** The namespace of each shop, by its queues. Two shops in one process have the same names, and must not receive each other's events. */
+const shops = new Map<Map<string, InProcessQueue>, string>();
+
 /**
- * The bus within one process. An event is confirmed when every matching service has handled or dead-lettered it. Until then it is only in memory,
- * and after a crash the relay publishes it again from the log. Services must subscribe before the first event is published.
+ * A connection to the bus of the process. It routes as RabbitMQ does, by exchange and routing key. An event is confirmed when every matching
+ * service has handled or dead-lettered it. Until then it is only in memory, and after a crash the relay publishes it again from the log.
  */
 export class InProcessEventBus extends EventBus {
-  protected queues = new Map<string, InProcessQueue>();
-  private readonly consumers = new Set<InProcessReceiver>();
+  override readonly confirmsWhenHandled = true;
+  readonly namespace: string;
+  private readonly queues = new Map<string, InProcessQueue>();
+  private readonly receivers = new Set<InProcessReceiver>();
+  private readonly createdAt = performance.now();
+  private readonly exchange: string;
+  private readonly subscribed = new Set<string>();
+  private isClosing = false;
+  /** The last event of each subject that has not been published yet. */
+  private readonly turns = new Map<string, Promise<unknown>>();
+  /** Ends 2 s after a restart. Newer events wait too, so that the events of a subject keep their order. */
+  private restarted: Promise<unknown> | undefined;
 
   constructor(
     private readonly deadLetters: DeadLetterStore,
     private readonly options: InProcessOptions = {},
   ) {
     super();
+    const { namespace = 'ordermill', service } = options;
+    this.namespace = namespace;
+    this.exchange = `${namespace}.events`;
+    if (!service) return;
+    this.queues = namespaces.get(namespace) ?? this.queues;
+    namespaces.set(namespace, this.queues);
+    awaitService(service, Infinity);
   }
 
-  /** Rejects when a matching service has no consumer left to handle the event. */
-  override async publish(event: CloudEvent, again = false): Promise<void> {
-    const body = encodeEvent(event);
-    const matching = [...this.queues.values()].filter((queue) => queue.matches(event.type));
-    await Promise.all(matching.map((queue) => queue.put(body, again)));
+  /**
+   * Events of one subject wait for each other, which keeps their order. If an event is refused, the events behind it are refused too.
+   * Rejects when a matching service has no consumer left to handle the event.
+   */
+  override publish(event: CloudEvent, again = false): Promise<void> {
+    return this.publishInTurn(withoutData(event), routedMessageOf(event, this.exchange, this.options.encode), again);
   }
 
   override async send(service: string, event: CloudEvent, again = false, isForced = false): Promise<void> {
@@ -77,14 +101,19 @@ export class InProcessEventBus extends EventBus {
     return this.find(service)?.lengths ?? { waiting: 0, delayed: 0, consumers: 0 };
   }
 
+  /** All consumers of a service must subscribe in the same tick, because publishers stop waiting for the service when the first one subscribes. */
   override subscribe(subscription: Subscription): Promise<Receiver> {
-    const { service, patterns, exchange } = subscription;
-    const queue = this.queues.get(service) ?? new InProcessQueue(service);
-    this.queues.set(service, queue);
+    const { service, onError } = this.options;
+    const { service: consumer, patterns, exchange = this.exchange } = subscription;
+    this.subscribed.add(consumer);
+    if (service) stopAwaiting(({ name }) => name === service.name);
+    else shops.set(this.queues, this.namespace);
+    const queue = this.queues.get(consumer) ?? new InProcessQueue(consumer);
+    this.queues.set(consumer, queue);
     queue.bind(patterns, exchange);
-    const consumer = new InProcessReceiver(subscription, { queue, deadLetters: this.deadLetters, ...this.options });
-    this.consumers.add(consumer);
-    return Promise.resolve(consumer);
+    const receiver = new InProcessReceiver(subscription, { queue, deadLetters: this.deadLetters, onError });
+    this.receivers.add(receiver);
+    return Promise.resolve(receiver);
   }
 
   /** The subscriptions that this bus passes events to. */
@@ -95,22 +124,51 @@ export class InProcessEventBus extends EventBus {
     return Object.fromEntries(subscriptions);
   }
 
-  /** Removes the queue of a service that has no consumer left. */
-  forget(service: string): void {
-    if (this.lengthsOf(service).consumers === 0) this.queues.delete(service);
-  }
-
   /** Rejects publications that were not handled. Their relay publishes them again after its next start. */
   override async close(): Promise<void> {
-    await Promise.all([...this.consumers].map((consumer) => consumer.drain()));
+    const { service } = this.options;
+    this.isClosing = true;
+    // Only the buses that exist now wait for this service to come back.
+    if (service) awaitService(service, performance.now());
+    announceChange();
+    await Promise.all([...this.receivers].map((receiver) => receiver.drain()));
+    if (!service) return void shops.delete(this.queues);
+    for (const name of this.subscribed) if (this.lengthsOf(name).consumers === 0) this.queues.delete(name);
+    // If its queues remain, another instance of the service handles its events, so publishers need not wait.
+    const hasOtherInstance = this.subscribed.size > 0 && [...this.subscribed].every((name) => this.queues.has(name));
+    if (hasOtherInstance) stopAwaiting((other) => other === service);
   }
 
-  protected listQueues(): readonly InProcessQueue[] {
-    return [...this.queues.values()];
+  private async publishInTurn(event: CloudEvent, encoded: RoutedMessage | RefusedEvent, again: boolean): Promise<void> {
+    const { subject } = event;
+    const take = async (): Promise<RoutedMessage> => {
+      if (encoded instanceof RefusedEvent) throw encoded;
+      await this.untilPresent(event, encoded.envelope, again);
+      return encoded;
+    };
+    const turn = this.turns.get(subject)?.then(take) ?? take();
+    this.turns.set(subject, turn);
+    let message: RoutedMessage;
+    try {
+      message = await turn;
+    } finally {
+      if (this.turns.get(subject) === turn) this.turns.delete(subject);
+    }
+    const { body, envelope } = message;
+    const reached = [...namespaces.values(), ...this.listReachedShops()].flatMap((queues) => [...queues.values()]);
+    const matching = reached.filter((queue) => queue.matches(envelope.routingKey, envelope.exchange));
+    if (matching.length === 0) this.options.onUnrouted?.(event);
+    await Promise.all(matching.map((queue) => queue.put(body, again, undefined, envelope)));
   }
 
-  protected find(service: string): InProcessQueue | undefined {
-    return this.queues.get(service);
+  private listQueues(): readonly InProcessQueue[] {
+    const ofShops = this.listReachedShops().filter((queues) => shops.get(queues) === this.namespace);
+    return [namespaces.get(this.namespace) ?? [], ...ofShops].flatMap((queues) => [...queues.values()]);
+  }
+
+  /** Through the bus of a shop, operators also reach the other services of its namespace. */
+  private find(service: string): InProcessQueue | undefined {
+    return this.queues.get(service) ?? namespaces.get(this.namespace)?.get(service);
   }
 
   private queueOf(service: string): InProcessQueue {
@@ -118,146 +176,19 @@ export class InProcessEventBus extends EventBus {
     if (!queue) throw new RangeError(`no service "${service}" has subscribed`);
     return queue;
   }
-}
 
-interface ReceiverOptions {
-  readonly queue: InProcessQueue;
-  readonly deadLetters: DeadLetterStore;
-  readonly onError?: (error: unknown) => void;
-}
-
-/** Handles waiting messages in batches, or one by one. */
-class InProcessReceiver implements Receiver, QueueListener {
-  readonly isInMemory = true;
-  private readonly draining = new AbortController();
-  private readonly working = new Set<Promise<void>>();
-  private readonly refused = new RefusedCopies();
-  /** As with a broker, handlers run in the asynchronous context of their subscription, not in that of the publisher. */
-  private readonly context = new AsyncResource('eventing');
-  private isBatchScheduled = false;
-  private prefetch: number;
-
-  constructor(
-    private readonly subscription: Subscription,
-    private readonly options: ReceiverOptions,
-  ) {
-    this.prefetch = subscription.prefetch ?? 1;
-    setMaxListeners(0, this.draining.signal);
-    options.queue.attach(this);
+  /** A service of `createEventing` reaches every shop in the process, and a shop reaches only itself. */
+  private listReachedShops(): readonly Map<string, InProcessQueue>[] {
+    return this.options.service ? [...shops.keys()] : [this.queues];
   }
 
-  get attached(): boolean {
-    return !this.draining.signal.aborted;
-  }
-
-  get isPaused(): boolean {
-    return this.prefetch === 0;
-  }
-
-  /** Batches always run one at a time, whatever the limit. */
-  limit(prefetch: number): void {
-    this.prefetch = this.subscription.prefetch === undefined ? Math.min(1, prefetch) : prefetch;
-    this.options.queue.notify();
-  }
-
-  problems(): readonly Problem[] {
-    return this.refused.problems();
-  }
-
-  handOverRetries(store: (retries: readonly Retry[]) => Promise<void>, which?: 'all' | 'long'): Promise<void> {
-    return this.options.queue.handOverRetries(store, which);
-  }
-
-  /** Waits one turn of the event loop, so that events that are published together are handled together. */
-  notify(): void {
-    if (this.isBatchScheduled || this.options.queue.length === 0) return;
-    this.isBatchScheduled = true;
-    setImmediate(() => this.context.runInAsyncScope(() => this.take()));
-  }
-
-  async drain(): Promise<void> {
-    this.draining.abort();
-    await Promise.all(this.working);
-    this.options.queue.detach(this);
-  }
-
-  async park({ body, envelope, earlier, firstFailedAt = new Date() }: Message, failure: Failure): Promise<void> {
-    const { queue, deadLetters } = this.options;
-    const tries = (earlier?.tries ?? 0) + failure.tries;
-    const table = 'eventing.dead_letters';
-    try {
-      await deadLetters.park(queue.service, body, { ...failure, tries }, earlier?.firstFailedAt ?? firstFailedAt, envelope);
-      this.refused.accepted(table);
-    } catch (error) {
-      this.refused.add(table, error);
-      throw error;
-    }
-  }
-
-  private take(): void {
-    const { queue } = this.options;
-    // A subscription without a prefetch takes batches. `this.prefetch` limits how many batches or single messages run at once.
-    const { prefetch, batchSize, ordered } = this.subscription;
-    this.isBatchScheduled = false;
-    if (!this.attached || (ordered && !queue.isFirst(this))) return;
-    while (queue.length > 0 && this.working.size < this.prefetch) {
-      const working: Promise<void> = this.handle(queue.take(prefetch === undefined ? batchSize : 1)).then(() => {
-        this.working.delete(working);
-        this.notify();
-      });
-      this.working.add(working);
-    }
-  }
-
-  private async handle(deliveries: readonly Delivery[]): Promise<void> {
-    const outcomes = await this.process(deliveries);
-    await Promise.all(deliveries.map((delivery, index) => this.settle(delivery, outcomes[index])));
-    this.options.queue.requeue(
-      deliveries.filter((_delivery, index) => isReleased(outcomes[index])),
-      this,
-    );
-  }
-
-  private async process(deliveries: readonly Delivery[]): Promise<readonly Outcome[]> {
-    try {
-      return await this.subscription.process(deliveries, this.draining.signal);
-    } catch (error) {
-      this.options.onError?.(error);
-      return [];
-    }
-  }
-
-  private async settle(delivery: Delivery, outcome: Outcome | undefined): Promise<void> {
-    if (outcome?.type === 'done') delivery.resolve();
-    if (outcome?.type === 'retry') {
-      const { delay, uncounted, failure } = outcome;
-      this.options.queue.retry(
-        delivery,
-        delay.ms,
-        uncounted,
-        withRootCause(failure),
-        attemptsAfter(delivery, outcome),
-        delay.tier,
-      );
-    }
-    if (outcome?.type === 'park') await this.deadLetterOrRequeue(delivery, outcome.failure);
-  }
-
-  /** Retries until the dead letter is stored or the consumer is drained. */
-  private async deadLetterOrRequeue(delivery: Delivery, failure: Failure): Promise<void> {
-    const { queue, onError } = this.options;
-    const { signal } = this.draining;
-    for (let attempt = 0; ; attempt += 1) {
-      try {
-        await this.park(delivery, failure);
-        return delivery.resolve();
-      } catch (error) {
-        onError?.(error);
-        if (signal.aborted) return queue.requeue([delivery], this);
-        await pausedFor(pauseBefore(attempt, 1), signal);
-      }
-    }
+  /** Waits for services that handle the event and are starting or stopping. */
+  private async untilPresent(event: CloudEvent, { exchange, routingKey }: Envelope, again: boolean): Promise<void> {
+    // After a restart, waits up to 2 seconds before it publishes old events, so that services that are created a little later receive them too.
+    const isOld = again && Date.parse(event.time) < performance.timeOrigin + this.createdAt;
+    if (isOld) this.restarted ??= sleep(Math.max(0, this.createdAt + restartMs - performance.now()));
+    await this.restarted;
+    while (!this.isClosing && isAwaited(exchange, routingKey, this.createdAt)) await nextChange();
+    if (this.isClosing) throw new Error('the bus is closed');
   }
 }
-
-const isReleased = (outcome: Outcome | undefined): boolean => outcome === undefined || outcome.type === 'release';

@@ -58,12 +58,12 @@ export class InProcessQueue {
     return { waiting: this.waiting.length, delayed: this.delayed.size, consumers: this.consumers.size };
   }
 
-  bind(patterns: readonly string[], exchange?: string): void {
+  bind(patterns: readonly string[], exchange: string): void {
     this.exchange = exchange;
     for (const pattern of patterns) this.patterns.add(pattern);
   }
 
-  matches(routingKey: string, exchange = this.exchange): boolean {
+  matches(routingKey: string, exchange: string): boolean {
     return exchange === this.exchange && [...this.patterns].some((pattern) => matchesTopic(pattern, routingKey));
   }
 
@@ -119,7 +119,7 @@ export class InProcessQueue {
   }
 
   /** If `store` rejects, the messages keep waiting in memory. */
-  async handOverRetries(store: (retries: readonly Retry[]) => Promise<void>, which: 'all' | 'long' = 'all'): Promise<void> {
+  async handOverRetries(store: (retries: readonly Retry[]) => Promise<void>, which: 'all' | 'long'): Promise<void> {
     const taken = this.takeDelayed(which);
     const msUntil = (time: number): number => Math.max(0, time - performance.now());
     try {

@@ -1,48 +1,37 @@
-import { batched } from '../../core/collections.js';
 import { lockTimeout, type Queryable, sqlStateOf } from '../../core/database-client.js';
 import type { CloudEvent } from '../../core/event.js';
-import { EventBus, type Receiver, RefusedEvent, type Subscription } from '../../core/ports.js';
+import { RefusedEvent } from '../../core/ports.js';
 import { matchesTopic } from '../../core/topics.js';
 import type { Copied, Fence, TableBus } from '../../outbox/table-bus.js';
 import type { Parameter } from '../../postgres/sql.js';
-import { ClaimLoop } from '../../queue/claim-loop.js';
-import { countWaiting } from '../../queue/counts.js';
-import { eventsTable } from '../../queue/events.js';
-import { QueueReader } from '../../queue/reader.js';
 import type { RabbitMqOptions } from '../rabbitmq/bus.js';
-import { type RoutedMessage, routedMessageOf, markAsForced } from '../routed-message.js';
+import { type RoutedMessage, routedMessageOf } from '../routed-message.js';
 import { type Copy, storeCopies, type WakeOthers } from './copies.js';
-import { bindQueues, type Queue, readQueues, revisionOfQueues } from './queues.js';
+import { type Queue, readQueues, revisionOfQueues } from './queues.js';
 
 interface PostgresBusOptions extends Pick<RabbitMqOptions, 'encode' | 'onUnrouted'> {
   readonly database: Queryable;
   readonly namespace: string;
   /** True if the service publishes to RabbitMQ. This bus then only fills the queues of consumers that have not switched to RabbitMQ yet. */
   readonly isBesideBroker?: boolean;
-  readonly onError: (error: unknown) => void;
 }
 
 /** The SQLSTATEs with which NOTIFY fails: its lock is taken, the role may not call it, or the server's queue is full. */
 const failuresOfNotify = new Set([lockTimeout, '42501', '54000']);
 const withoutNotifyMs = 60_000;
 
-/** The bus in the tables of one database. An event is copied to the queue of each consumer whose patterns match. */
-export class PostgresBus extends EventBus implements TableBus {
+/** The bus in the tables of one database. It copies an event to the queue of each consumer whose patterns match, and consumers read those tables. */
+export class PostgresBus implements TableBus {
   /** Called with the consumers that received messages. */
-  onCopied: ((consumers: ReadonlySet<string>, hasWokenOthers?: boolean) => void) | undefined;
+  onCopied: ((consumers: ReadonlySet<string>, hasWokenOthers: boolean) => void) | undefined;
   wakeOthers: WakeOthers | undefined;
   private readonly exchange: string;
   private known: { readonly revision: string | undefined; readonly queues: readonly Queue[] } | undefined;
-  private readonly receivers = new Map<QueueReader, string>();
-  private readonly loop: ClaimLoop;
   /** After NOTIFY has failed, statements leave it out until this time, by the clock of `performance.now()`. */
   private mayNotifyAt = 0;
-  private isClosed = false;
 
   constructor(readonly options: PostgresBusOptions) {
-    super();
     this.exchange = `${options.namespace}.events`;
-    this.loop = new ClaimLoop(options.database, options.onError);
   }
 
   /** SQL: the revision of the queues. The relay reads it with each page of the log, so it knows every queue that is older than an event. */
@@ -82,64 +71,10 @@ export class PostgresBus extends EventBus implements TableBus {
     return copiesAndRefusals.map((entry) => (entry instanceof RefusedEvent ? entry : entry.queues.map(({ id }) => id)));
   }
 
-  override async publish(event: CloudEvent): Promise<void> {
-    this.checkOpen();
-    const copied = await this.copyOne(event);
-    if (copied instanceof RefusedEvent) throw copied;
-  }
-
-  override async send(service: string, event: CloudEvent, _again?: boolean, isForced = false): Promise<void> {
-    this.checkOpen();
-    const message = routedMessageOf(event, this.exchange) as RoutedMessage;
-    if (!(await this.sendOne({ service, event, message: isForced ? markAsForced(message) : message }))) throw noQueue(service);
-  }
-
   /** Adds messages to the queues that the caller has chosen. */
   async store(copies: readonly Copy[]): Promise<void> {
     if (copies.length > 0) await this.storeAndAnnounce(copies);
   }
-
-  override async waiting(service: string): Promise<number> {
-    if (!(await this.queuesAt()).some(({ consumer }) => consumer === service)) throw noQueue(service);
-    const [waiting = 0] = await countWaiting(this.options.database, [service]);
-    return waiting;
-  }
-
-  /** Reads in batches. The consumers of a `Runtime` read their tables themselves, whatever their bus. */
-  override async subscribe({ service: consumer, patterns, process, batchSize }: Subscription): Promise<Receiver> {
-    const { database, namespace, onError } = this.options;
-    this.checkOpen();
-    await bindQueues(database, [{ consumer, patterns }], { namespace, hasBroker: false, isOwn: true });
-    const queue = new QueueReader({
-      database,
-      table: eventsTable,
-      consumer,
-      loop: this.loop,
-      process,
-      capacity: () => batchSize,
-      onError,
-    });
-    this.receivers.set(queue, consumer);
-    queue.start();
-    return queue;
-  }
-
-  override async close(): Promise<void> {
-    this.isClosed = true;
-    await Promise.all([...this.receivers.keys()].map((queue) => queue.drain()));
-  }
-
-  private readonly copyOne = batched(async (events: readonly CloudEvent[]) => (await this.copy(events)) ?? []);
-
-  private readonly sendOne = batched(async (sent: readonly (Omit<Copy, 'queues'> & { readonly service: string })[]) => {
-    const queues = await this.queuesAt();
-    const copies = sent.map(({ service, ...copy }) => ({
-      ...copy,
-      queues: queues.filter(({ consumer }) => consumer === service),
-    }));
-    await this.store(copies);
-    return copies.map((copy) => copy.queues.length > 0);
-  });
 
   /** Without a revision, it always asks the database. */
   private async queuesAt(revision?: string): Promise<readonly Queue[]> {
@@ -165,14 +100,7 @@ export class PostgresBus extends EventBus implements TableBus {
       return this.storeAndAnnounce(copies, fence);
     }
     const consumers = new Set(copies.flatMap(({ queues }) => queues.map(({ consumer }) => consumer)));
-    for (const [queue, consumer] of this.receivers) if (consumers.has(consumer)) queue.expect();
     if (consumers.size > 0) this.onCopied?.(consumers, wake !== undefined);
     return true;
   }
-
-  private checkOpen(): void {
-    if (this.isClosed) throw new Error('the bus is closed');
-  }
 }
-
-const noQueue = (service: string): Error => new Error(`${service} has no queue in this database`);

@@ -1,5 +1,6 @@
 import type pg from 'pg';
-import { listSchedules, type StoredSchedule } from '../../../src/event-sourcing/internal.js';
+import { listSchedules } from '../../../src/event-sourcing/internal.js';
+import type { StoredSchedule } from '../../../src/features/cron/schedule-rows.js';
 import type { CronEvent, CronOptions } from '../../../src/index.js';
 import type { Services } from '../../support/services.js';
 

@@ -49,23 +49,26 @@ class UnreachableDeadLetterStore extends DeadLetterStore {
 }
 
 describe('InProcessEventBus with an unreachable dead letter store', () => {
+  let bus: InProcessEventBus;
+  afterEach(() => bus.close());
+
   const open = async (times: number) => {
     const deadLetters = new UnreachableDeadLetterStore(times);
     const errors = new Arrivals<unknown>();
-    const bus = new InProcessEventBus(deadLetters, { onError: (error) => errors.add(error) });
+    bus = new InProcessEventBus(deadLetters, { onError: (error) => errors.add(error) });
     const consumer = await bus.subscribe({ service: 'one', patterns: ['#'], process, batchSize: 1 });
-    return { bus, consumer, deadLetters, errors };
+    return { consumer, deadLetters, errors };
   };
 
   it('parks again until it succeeds, and then confirms the event', async () => {
-    const { bus, deadLetters, errors } = await open(2);
+    const { deadLetters, errors } = await open(2);
     await bus.publish(testEvent('stock.moved', 'one', 1));
     expect(deadLetters.calls.all).to.deep.equal(['one', 'one', 'one']);
     expect(errors.all.map(String)).to.deep.equal(Array(2).fill('Error: the database is away'));
   });
 
   it('rejects the event when it is drained before the message is parked', async () => {
-    const { bus, consumer, errors } = await open(Infinity);
+    const { consumer, errors } = await open(Infinity);
     const published = bus.publish(testEvent('stock.moved', 'one', 1)).then(
       () => 'confirmed',
       () => 'rejected',
