@@ -1,6 +1,6 @@
 const anyWorkspace = '^(?:packages|tools)/';
 const own = `${anyWorkspace}$1/`;
-const sharedPackages = '^packages/(?:kernel|contracts)/src/index\\.ts$';
+const sharedPackages = '^packages/(?:kernel|contracts)/src/(?:index|internal)\\.ts$';
 const npm = (...names) => `(?:^|/)node_modules/(?:${names.join('|')})/`;
 
 const layers = [
@@ -160,7 +160,8 @@ const packages = [
         `${anyWorkspace}[^/]+/src/(?:testing/|event-sourcing/|eventing/)?index\\.ts$`,
         '^packages/eventing/src/event-sourcing/internal\\.ts$',
         '^packages/contracts/src/library/index\\.ts$',
-        '^packages/console/src/(?:cli/index|internal)\\.ts$',
+        '^packages/console/src/cli/index\\.ts$',
+        '^packages/[^/]+/src/internal\\.ts$',
         '^packages/[^/]+-core/src/adapters/postgres/operations\\.ts$',
         '^packages/eventing/src/clients/(?:pg|typeorm|knex|kysely|drizzle|prisma)\\.ts$',
       ],

@@ -66,7 +66,7 @@ The ${name} service of [Ordermill](../../README.md) as a library. It has the lay
   [`${name}-core/src/index.ts`]: `export { ${name}Module } from './${name}.module.js';
 `,
   [`${name}-core/src/${name}.module.ts`]: `import { catalog } from '@ordermill/contracts';
-import { defineService } from '@ordermill/service-kit';
+import { defineService } from '@ordermill/service-kit/internal';
 import { ${name}Routes } from './adapters/http/routes.js';
 import { ${name}Subscriptions } from './adapters/messaging/subscriptions.js';
 import { migrations } from './adapters/postgres/migrations/index.js';
@@ -96,18 +96,21 @@ export const ${name}Settings = z.object({});
 
 export const migrations: readonly Migration[] = [];
 `,
-  [`${name}-core/src/adapters/http/routes.ts`]: `import { mount, type Resolve } from '@ordermill/service-kit';
+  [`${name}-core/src/adapters/http/routes.ts`]: `import type { Resolve } from '@ordermill/service-kit';
+import { mount } from '@ordermill/service-kit/internal';
 
 export const ${name}Routes = (_get: Resolve) => mount({}, {});
 `,
-  [`${name}-core/src/adapters/messaging/subscriptions.ts`]: `import type { Resolve, Subscriptions } from '@ordermill/service-kit';
+  [`${name}-core/src/adapters/messaging/subscriptions.ts`]: `import type { Resolve } from '@ordermill/service-kit';
+import type { Subscriptions } from '@ordermill/service-kit/internal';
 
 // oxlint-disable-next-line typescript/no-generated-empty-object-type -- Empty until an event lists this service as a consumer.
 export const ${name}Subscriptions = (_get: Resolve): Subscriptions<'${name}'> => ({});
 `,
   [`${name}-core/test/module/${name}-module.int.spec.ts`]: `import { InProcessEventBus } from '@ordermill/eventing/event-sourcing';
+import { createLogger } from '@ordermill/service-kit';
+import { createService } from '@ordermill/service-kit/internal';
 import { InMemoryDeadLetterStore, testServerUrl } from '@ordermill/testbed/eventing';
-import { createLogger, createService } from '@ordermill/service-kit';
 import { expect } from 'chai';
 import { ${name}Module } from '../../src/index.js';
 

@@ -12,7 +12,7 @@ import { workspaceFiles } from './workspace.mjs';
 onInterrupt(130);
 const isCheck = process.argv.includes('--check');
 if (!isCheck && (await compile([join(root, 'packages/contracts')])) !== 0) fail('the build failed');
-const { serviceNames } = await import('../../packages/contracts/dist/src/index.js');
+const { serviceNames } = await import('../../packages/contracts/dist/src/internal.js');
 const { packageManager } = /** @type {{ packageManager: string }} */ (
   JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
 );

@@ -21,7 +21,7 @@ onInterrupt(130);
 await bootstrapProduct();
 const { environment, noteUnreadDotEnv } = await import('../shared/environment.mjs');
 noteUnreadDotEnv();
-const { serviceNames } = await importProduct('contracts', 'index');
+const { serviceNames } = await importProduct('contracts', 'internal');
 const env = environment('defaults', 'local');
 
 const programs = [...serviceNames.map((service) => `${service}-service`), 'webhook', 'gateway'];

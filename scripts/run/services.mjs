@@ -34,7 +34,7 @@ const ignoreInterrupts = onInterrupt(0);
 await bootstrapProduct();
 const { environment, noteUnreadDotEnv } = await import('../shared/environment.mjs');
 const { planProcesses } = await importProduct('testbed', 'plan');
-const { runProcess } = await importProduct('service-kit', 'index');
+const { runProcess } = await importProduct('service-kit', 'internal');
 const { runProcesses } = await importProduct('standalone', 'processes/run-processes');
 noteUnreadDotEnv();
 Object.assign(process.env, environment('defaults', 'local'));

@@ -1,11 +1,6 @@
 import { randomUUID } from 'node:crypto';
-import {
-  type ActivityResponse,
-  crashTestOperations,
-  operations as documented,
-  type RedriveJob,
-  userOperations,
-} from '@ordermill/contracts';
+import { type ActivityResponse, operations as documented, type RedriveJob } from '@ordermill/contracts';
+import { crashTestOperations, userOperations } from '@ordermill/contracts/internal';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { DeadLetterActions } from '../src/dead-letters/actions.js';

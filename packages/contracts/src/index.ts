@@ -1,27 +1,119 @@
-export * from './api/back-office.js';
-export * from './api/checkout.js';
-export * from './api/erasure.js';
-export * from './api/events.js';
-export { type ExportFormat, exportTypes } from './api/exports.js';
-export * from './api/fields.js';
-export * from './api/health.js';
-export * from './api/index.js';
-export { orderCalls } from './api/order-calls.js';
-export * from './api/order-progress.js';
-export * from './api/orders.js';
-export * from './api/parcels.js';
-export * from './api/payment-reports.js';
-export * from './api/payments.js';
-export * from './api/policies.js';
-export * from './api/session.js';
-export * from './api/shop.js';
-export * from './api/users.js';
-export * from './api/vouchers.js';
-export { approvalEventsOf } from './events/approval.js';
-export * from './events/catalog.js';
-export * from './events/definition.js';
-export { listMarkedFields, notPersonal, personal } from './events/personal.js';
-export type { RejectionReason } from './events/voucher.js';
+export { orderExportQuery, type OrderExportQuery, orderNote, type OrderNote } from './api/back-office.js';
+export {
+  checkoutBody,
+  checkoutResponse,
+  type CheckoutResponse,
+  paymentProviderList,
+  type PaymentProviderList,
+} from './api/checkout.js';
+export {
+  appendedEvent,
+  archivedEvent,
+  eventBody,
+  type EventBody,
+  eventListQuery,
+  type EventListQuery,
+  eventPage,
+  replayBody,
+  type ReplayBody,
+  replayListQuery,
+  type ReplayListQuery,
+  replayPage,
+  replayResponse,
+  type ReplayResponse,
+} from './api/events.js';
+export { linksResponse, type LinksResponse, liveResponse, readyResponse, type ReadyResponse } from './api/health.js';
+export { operations } from './api/index.js';
+export {
+  cancellationResponse,
+  type CancellationResponse,
+  fulfilmentState,
+  type FulfilmentState,
+  itemProgress,
+  type ItemProgress,
+  orderProgress,
+  type OrderProgress,
+  parcelResponse,
+  type ParcelResponse,
+  returnResponse,
+  type ReturnResponse,
+} from './api/order-progress.js';
+export {
+  orderHistory,
+  type OrderHistory,
+  orderListQuery,
+  type OrderListQuery,
+  orderPage,
+  type OrderPayment,
+  orderResponse,
+  type OrderResponse,
+  type OrderStatus,
+  orderStatusResponse,
+  orderUpdate,
+  placeOrderBody,
+  type PlaceOrderBody,
+} from './api/orders.js';
+export {
+  ledgerEntry,
+  type LedgerEntry,
+  ledgerPage,
+  type LedgerQuery,
+  paymentCase,
+  type PaymentCase,
+  paymentCaseList,
+  type PaymentCaseList,
+  paymentTotal,
+  type PaymentTotal,
+  paymentTotalList,
+  paymentTotalsQuery,
+  type PaymentTotalsQuery,
+} from './api/payment-reports.js';
+export {
+  confirmBody,
+  dispute,
+  type Dispute,
+  payBody,
+  paymentAttempt,
+  type PaymentAttempt,
+  paymentListQuery,
+  type PaymentListQuery,
+  paymentPage,
+  paymentResponse,
+  type PaymentResponse,
+  paymentStatus,
+  type PaymentStatus,
+  refund,
+  type Refund,
+  refundBody,
+  stripeEvent,
+  stripeWebhookResponse,
+  surplusBody,
+} from './api/payments.js';
+export type { OrderPolicyResponse, PaymentPolicyResponse } from './api/policies.js';
+export { sessionResponse, type SessionResponse, signInBody, signOutResponse } from './api/session.js';
+export { shopResponse, type ShopSettings } from './api/shop.js';
+export { userErasure, userExport, type UserExport } from './api/users.js';
+export {
+  allVouchersQuery,
+  type AllVouchersQuery,
+  customerVoucher,
+  type CustomerVoucher,
+  grantedVoucherResponse,
+  type GrantedVoucherResponse,
+  grantVoucherBody,
+  type GrantVoucherBody,
+  voucherListQuery,
+  type VoucherListQuery,
+  voucherPage,
+  voucherResponse,
+  type VoucherResponse,
+  voucherStatus,
+  type VoucherStatus,
+  voucherTotal,
+  type VoucherTotal,
+} from './api/vouchers.js';
+export { catalog, type DomainEvent, type EventData, type EventOf, type EventType } from './events/catalog.js';
+export { defineEvent, type EventDefinition, type ServiceName } from './events/definition.js';
 export type {
   HoldReason,
   LineQuantity,
@@ -31,5 +123,139 @@ export type {
   Shipment,
   ShippingAddress,
 } from './events/order.js';
-export { dayIn } from './library/dates.js';
-export * from './library/index.js';
+export type { RejectionReason } from './events/voucher.js';
+export {
+  consumerList,
+  consumerResponse,
+  type ConsumerResponse,
+  heldSubject,
+  heldSubjectList,
+  type HeldSubjectResponse,
+  refusedEvent,
+  refusedEventList,
+  type RefusedEventResponse,
+} from './library/console/consumers.js';
+export { scheduleList, scheduleResponse, type ScheduleResponse } from './library/console/controls.js';
+export {
+  type DeadLetterConditions,
+  deadLetterFilter,
+  deadLetterGroup,
+  type DeadLetterGroup,
+  deadLetterGroups,
+  deadLetterListQuery,
+  type DeadLetterListQuery,
+  deadLetterPage,
+  deadLetterResponse,
+  type DeadLetterResponse,
+  deadLetterSummary,
+  type DeadLetterSummaryResponse,
+  discardManyBody,
+  type DiscardManyBody,
+  discardManyResponse,
+  type DiscardManyResponse,
+  redriveJob,
+  type RedriveJob,
+  redriveJobBody,
+  type RedriveJobBody,
+  redriveJobs,
+  redriveManyBody,
+  type RedriveManyBody,
+  redriveManyResponse,
+  type RedriveManyResponse,
+  redriveOneBody,
+  type RedriveOneBody,
+} from './library/console/dead-letters.js';
+export {
+  type CancelJobBody,
+  jobList,
+  type JobList,
+  jobResponse,
+  type JobResponse,
+  type JobsQuery,
+} from './library/console/jobs.js';
+export {
+  delivery,
+  type DeliveryResponse,
+  deliveryStatus,
+  type DeliveryStatus,
+  firedTimer,
+  type FiredTimerResponse,
+  journeyEvent,
+  type JourneyEvent,
+  journeyResponse,
+  type JourneyResponse,
+} from './library/console/journeys.js';
+export {
+  type AcceptLossBody,
+  acceptLossResponse,
+  type AcceptLossResponse,
+  type LostEvent,
+  lostEventList,
+  type LostEventList,
+  type LostEventQuery,
+  type ResendLostBody,
+  resendLostResponse,
+  type ResendLostResponse,
+} from './library/console/lost-events.js';
+export {
+  consumerReplay,
+  type ConsumerReplay,
+  consumerReplayBody,
+  type ConsumerReplayBody,
+  consumerReplayList,
+} from './library/console/replays.js';
+export { retryPage, type RetryQuery, retryResponse, type RetryResponse } from './library/console/retries.js';
+export {
+  type SagaCount,
+  sagaCountList,
+  sagaPage,
+  sagaResponse,
+  type SagaResponse,
+  sagaSummary,
+  type SagaSummary,
+} from './library/console/sagas.js';
+export {
+  type Outage,
+  type ServiceStatus,
+  type StatusProblem,
+  statusResponse,
+  type StatusResponse,
+} from './library/console/status.js';
+export {
+  activityBucket,
+  type ActivityBucketResponse,
+  activityList,
+  activityResponse,
+  type ActivityResponse,
+  auditEntry,
+  type AuditEntry,
+  auditPage,
+  consoleResponse,
+  type ConsoleResponse,
+  crashTest,
+  type CrashTest,
+  projectionList,
+  projectionResponse,
+  type ProjectionResponse,
+  queueList,
+  queueResponse,
+  type QueueResponse,
+  rebuildResponse,
+  relayList,
+  relayResponse,
+  type RelayResponse,
+  systemProblem,
+  type SystemProblem,
+  systemProblemList,
+  systemQuery,
+  timerPage,
+  timerResponse,
+  type TimerResponse,
+  timerTotals,
+  type TimerTotals,
+} from './library/console/system.js';
+export type { Page } from './library/fields.js';
+export { type EventEnvelope, type HistoryEntry, historyEntry } from './library/history.js';
+export type { Operation, OperationResponse, RequestExample, Role } from './library/operation.js';
+export { orderNumberOf, orderStatus } from './library/order.js';
+export { problem, type Problem, type ProblemCode, problems } from './library/problems.js';

@@ -1,5 +1,6 @@
 import { expect } from 'chai';
-import { catalog, type ConsumedBy } from '../src/index.js';
+import { catalog } from '../src/index.js';
+import type { ConsumedBy } from '../src/internal.js';
 
 describe('catalog', () => {
   for (const [type, definition] of Object.entries(catalog)) {

@@ -1,7 +1,8 @@
 import { catalog } from '@ordermill/contracts';
 import { EventBus, PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
 import { Clock, IdGenerator } from '@ordermill/kernel';
-import { defineService, retentionSettings, together } from '@ordermill/service-kit';
+import { together } from '@ordermill/service-kit';
+import { defineService, retentionSettings } from '@ordermill/service-kit/internal';
 import { eventStoreRoutes } from './adapters/http/routes.js';
 import { ReplayRunner } from './adapters/messaging/replay-runner.js';
 import { ArchiveInbox } from './adapters/postgres/archive-inbox.js';

@@ -1,15 +1,12 @@
 import { DomainError } from '@ordermill/kernel';
+import { type AppMiddleware, type Environment, readEnvironment, shopSettings } from '@ordermill/service-kit';
 import {
-  type AppMiddleware,
   authSettings,
   createAuthenticator,
-  type Environment,
   preventDnsRebinding,
-  readEnvironment,
   readShopSettings,
-  shopSettings,
   warnAboutShopSettings,
-} from '@ordermill/service-kit';
+} from '@ordermill/service-kit/internal';
 import { GatewayDatabase, type GatewayDatabaseOptions } from './database.js';
 import { openIdSignIn } from './oidc/sign-in.js';
 import { RateLimits } from './rate-limits.js';

@@ -1,6 +1,7 @@
 import type { Database } from '@ordermill/eventing/event-sourcing';
 import { DomainError } from '@ordermill/kernel';
-import { type DatabaseSchema, type Environment, type Logger, openDatabase, OtherShop } from '@ordermill/service-kit';
+import type { DatabaseSchema, Environment, Logger } from '@ordermill/service-kit';
+import { openDatabase, OtherShop } from '@ordermill/service-kit/internal';
 import type { MigrationInterface, QueryRunner } from 'typeorm';
 
 export interface GatewayDatabaseOptions {

@@ -1,6 +1,7 @@
 import type { RequestListener } from 'node:http';
-import { forEveryService, serviceNames, servicePaths } from '@ordermill/contracts';
-import { type AppMiddleware, createApp, ExplainedError, hasDocsHeader, type Logger } from '@ordermill/service-kit';
+import { forEveryService, serviceNames, servicePaths } from '@ordermill/contracts/internal';
+import { type AppMiddleware, createApp, type Logger } from '@ordermill/service-kit';
+import { ExplainedError, hasDocsHeader } from '@ordermill/service-kit/internal';
 import helmet from 'helmet';
 import type { AccessControl } from './access-control.js';
 import { docsRoutes } from './docs/routes.js';

@@ -1,17 +1,16 @@
 import {
-  judgeStatus,
   type LinksResponse,
   linksResponse,
   readyResponse,
-  serviceNames,
-  servicePaths,
   type StatusProblem,
   statusResponse,
   type SystemProblem,
   systemProblemList,
 } from '@ordermill/contracts';
+import { judgeStatus, serviceNames, servicePaths } from '@ordermill/contracts/internal';
 import { DomainError, isError } from '@ordermill/kernel';
-import { type AppMiddleware, explainFailure, runChecks } from '@ordermill/service-kit';
+import type { AppMiddleware } from '@ordermill/service-kit';
+import { explainFailure, runChecks } from '@ordermill/service-kit/internal';
 import type { AccessControl } from './access-control.js';
 import { type Answer, askForClient, get, parseBody, sendAnswer } from './own-requests.js';
 import { describeReadiness } from './readiness.js';

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { type AppMiddleware, type Logger, methodNotAllowed, readStaticFiles, sendFile } from '@ordermill/service-kit';
+import type { AppMiddleware, Logger } from '@ordermill/service-kit';
+import { methodNotAllowed, readStaticFiles, sendFile } from '@ordermill/service-kit/internal';
 
 const reserved = /^\/(?:api|auth|docs|health|metrics)(?:\/|$)/;
 const hashedFile = /^\/assets\//;

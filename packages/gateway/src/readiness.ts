@@ -1,5 +1,6 @@
-import { serviceNames } from '@ordermill/contracts';
-import { type Readiness, runChecks } from '@ordermill/service-kit';
+import { serviceNames } from '@ordermill/contracts/internal';
+import type { Readiness } from '@ordermill/service-kit';
+import { runChecks } from '@ordermill/service-kit/internal';
 import type { AccessControl } from './access-control.js';
 import { acceptsRequests } from './replicas.js';
 import type { UpstreamName } from './settings.js';

@@ -1,4 +1,5 @@
-import { type HistoryEntry, type OrderHistory, type PaymentResponse, withNotes } from '@ordermill/contracts';
+import type { HistoryEntry, OrderHistory, PaymentResponse } from '@ordermill/contracts';
+import { withNotes } from '@ordermill/contracts/internal';
 import type { AppMiddleware } from '@ordermill/service-kit';
 import { askForClient, sendAnswer } from './own-requests.js';
 import type { Upstream } from './upstream.js';

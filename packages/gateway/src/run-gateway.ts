@@ -1,17 +1,13 @@
+import { createLogger, type Environment, readEnvironment, serve, shopSettings } from '@ordermill/service-kit';
 import {
   authSettings,
   checkEnvironment,
-  createLogger,
-  type Environment,
-  readEnvironment,
   runProgram,
-  serve,
   shopDatabaseSettings,
-  shopSettings,
   unlessStopping,
   warnAboutProvider,
   warnAboutStaticTokens,
-} from '@ordermill/service-kit';
+} from '@ordermill/service-kit/internal';
 import { createAccessControl, type RunningAccessControl } from './access-control.js';
 import { gatewaySchema } from './database.js';
 import { createGateway } from './gateway.js';

@@ -1,5 +1,6 @@
-import { type ServiceName, serviceNames } from '@ordermill/contracts';
-import { isSafeUrl, millisecondsSetting, runnerSettings, serviceNamesSetting } from '@ordermill/service-kit';
+import type { ServiceName } from '@ordermill/contracts';
+import { serviceNames } from '@ordermill/contracts/internal';
+import { isSafeUrl, millisecondsSetting, runnerSettings, serviceNamesSetting } from '@ordermill/service-kit/internal';
 import { z } from 'zod';
 
 export const gatewaySettings = runnerSettings.omit({ AMQP_URL: true });

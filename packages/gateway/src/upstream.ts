@@ -11,7 +11,8 @@ import type { Socket } from 'node:net';
 import { PassThrough, pipeline } from 'node:stream';
 import { TLSSocket } from 'node:tls';
 import { DomainError } from '@ordermill/kernel';
-import { discardRest, HttpProblem, type Logger, type Readiness, sendProblem } from '@ordermill/service-kit';
+import { HttpProblem, type Logger, type Readiness } from '@ordermill/service-kit';
+import { discardRest, sendProblem } from '@ordermill/service-kit/internal';
 import { createProxyServer } from 'http-proxy-3';
 import { Replicas } from './replicas.js';
 

@@ -1,4 +1,4 @@
-import { serviceNames } from '@ordermill/contracts';
+import { serviceNames } from '@ordermill/contracts/internal';
 import { testServerUrl } from '@ordermill/testbed/eventing';
 import { createLogger } from '@ordermill/service-kit';
 import { freePort, mainOf, type Program, startProgram, stopPrograms } from '@ordermill/testbed';

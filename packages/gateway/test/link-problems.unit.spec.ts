@@ -1,4 +1,5 @@
-import { judgeStatus, type StatusResponse, type SystemProblem } from '@ordermill/contracts';
+import type { StatusResponse, SystemProblem } from '@ordermill/contracts';
+import { judgeStatus } from '@ordermill/contracts/internal';
 import { createLogger } from '@ordermill/service-kit';
 import { expect } from 'chai';
 import sinon from 'sinon';

@@ -12,7 +12,7 @@ export {
   requireAdmin,
   requireAnyRole,
 } from './authentication.js';
-export { discardRest, readBody, readBytes, readJson } from './body.js';
+export { discardRest, readBody, readBytes } from './body.js';
 export {
   checkEnvironment,
   cleanEnvironment,
@@ -22,13 +22,13 @@ export {
   readEnvironment,
 } from './environment.js';
 export { domainErrors, HttpProblem, methodNotAllowed, sendProblem } from './errors.js';
-export { healthRoutes, type Readiness, runChecks } from './health.js';
+export { type Readiness, runChecks } from './health.js';
 export { idempotentId } from './idempotency.js';
 export { parseInput, parseRequestBody } from './input.js';
-export { createLogger, explainFailure, type Logger, type LogLevel, logLevels, type RequestState } from './log.js';
+export { createLogger, explainFailure, type Logger, type LogLevel, logLevels } from './log.js';
 export { addPoolMetrics } from './metrics.js';
 export { type Handlers, mount, type OperationRequest } from './mount.js';
-export { announce, drainInOrder, type DrainStep, runProcess, serve, startingListener, unlessStopping } from './serve.js';
+export { drainInOrder, runProcess, serve, unlessStopping } from './serve.js';
 export { HttpServer } from './server.js';
 export { readStaticFiles, sendFile, staticFile } from './static-files.js';
 export { isLoopback, isSafeUrl } from './urls.js';

@@ -1,4 +1,4 @@
-export { causalOrder, type CausalEvent } from './causal-order.js';
+export { causalOrder } from './causal-order.js';
 export { DomainError, type ErrorKind, type FieldError, invalidField, isError } from './domain-error.js';
 export { parseCall, parseInput, requireCustomer } from './input.js';
 export {

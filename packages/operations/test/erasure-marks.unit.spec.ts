@@ -1,12 +1,12 @@
+import { operations } from '@ordermill/contracts';
 import {
   approvalEventsOf,
   deriveErasureRules,
   erasedResponses,
   listMarkedFields,
   notPersonal,
-  operations,
   personal,
-} from '@ordermill/contracts';
+} from '@ordermill/contracts/internal';
 import { orderModule } from '@ordermill/order-core';
 import { paymentModule } from '@ordermill/payment-core';
 import { voucherModule } from '@ordermill/voucher-core';

@@ -1,7 +1,8 @@
 import { catalog } from '@ordermill/contracts';
 import { Database, defineInternalEvents, PostgresUnitOfWork, projectionOf } from '@ordermill/eventing/event-sourcing';
 import { Clock, IdGenerator, Warnings } from '@ordermill/kernel';
-import { defineService, together } from '@ordermill/service-kit';
+import { together } from '@ordermill/service-kit';
+import { defineService } from '@ordermill/service-kit/internal';
 import { LiveUpdates } from './adapters/http/live/live-updates.js';
 import { orderRoutes } from './adapters/http/routes.js';
 import { approvalCatalog, approvalSubscriptions } from './adapters/messaging/approvals.js';

@@ -1,4 +1,5 @@
-import { approvalSettings, millisecondsSetting, shopSettings } from '@ordermill/service-kit';
+import { shopSettings } from '@ordermill/service-kit';
+import { approvalSettings, millisecondsSetting } from '@ordermill/service-kit/internal';
 import { z } from 'zod';
 
 export const orderSettings = z.object({

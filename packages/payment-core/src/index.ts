@@ -23,7 +23,7 @@ export { SyncPayment, type SyncPaymentInput } from './application/sync-payment.j
 export type { ChargeOutcome } from './domain/collecting/attempts.js';
 export { Card, type CardDetails, type CardInput, type CardSummary } from './domain/collecting/card.js';
 export type { PageState } from './domain/collecting/checkout.js';
-export { type PaymentPolicy, policies, type Verdict } from './domain/collecting/policy.js';
+export type { PaymentPolicy, Verdict } from './domain/collecting/policy.js';
 export { type Credit, type CreditEvent, evolveCredit } from './domain/credit.js';
 export { decide, type PaymentCommand } from './domain/decide.js';
 export type { OrderLabel, PaymentEvent } from './domain/events.js';

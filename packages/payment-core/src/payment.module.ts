@@ -1,7 +1,7 @@
 import { catalog } from '@ordermill/contracts';
 import { Database, defineInternalEvents, PostgresUnitOfWork, projectionOf } from '@ordermill/eventing/event-sourcing';
 import { Clock, IdGenerator, Warnings } from '@ordermill/kernel';
-import { defineService } from '@ordermill/service-kit';
+import { defineService } from '@ordermill/service-kit/internal';
 import { ProviderList, ProviderSettings } from './adapters/gateways/provider-list.js';
 import { ProviderRouter } from './adapters/gateways/provider-router.js';
 import { gatewayAdapters, wireGateway } from './adapters/gateways/wiring.js';

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { currencyDecimals } from '@ordermill/kernel';
-import { isLoopback, millisecondsSetting, shopSettings } from '@ordermill/service-kit';
+import { shopSettings } from '@ordermill/service-kit';
+import { isLoopback, millisecondsSetting } from '@ordermill/service-kit/internal';
 import { z } from 'zod';
 import { defaultTimeoutMs } from './adapters/gateways/checks/checked-gateway.js';
 import { keyModes, modeOfKey } from './adapters/gateways/key-mode.js';

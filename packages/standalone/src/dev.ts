@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 import { spawn } from 'node:child_process';
-import { ExplainedError, runProcess, unlessStopping } from '@ordermill/service-kit';
+import { ExplainedError, runProcess, unlessStopping } from '@ordermill/service-kit/internal';
 import { findRunAll, isAskedForRabbitmq } from './private-rabbitmq/command.js';
 import { runOnRabbitmq } from './private-rabbitmq/run-on-rabbitmq.js';
 import { type Group, guardGroup } from './processes/groups.js';

@@ -1,6 +1,8 @@
 // This file imports no core, because the process of a single service loads it too.
-import { type ServiceName, serviceNames } from '@ordermill/contracts';
-import { ExplainedError, type ServiceModule, type TypeOrmService } from '@ordermill/service-kit';
+import type { ServiceName } from '@ordermill/contracts';
+import { serviceNames } from '@ordermill/contracts/internal';
+import type { ServiceModule, TypeOrmService } from '@ordermill/service-kit';
+import { ExplainedError } from '@ordermill/service-kit/internal';
 
 export type Module = ServiceModule | TypeOrmService;
 

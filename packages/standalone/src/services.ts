@@ -1,13 +1,12 @@
 import type { ServiceName } from '@ordermill/contracts';
+import { type Environment, readEnvironment } from '@ordermill/service-kit';
 import {
   approvalSettings,
   createService,
-  type Environment,
   ExplainedError,
-  readEnvironment,
   type Service,
   type ServiceOptions,
-} from '@ordermill/service-kit';
+} from '@ordermill/service-kit/internal';
 import { webhookService } from '@ordermill/webhook';
 import { modules } from './modules.js';
 import { checkOwnServices, type Module } from './own-services.js';

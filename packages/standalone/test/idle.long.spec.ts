@@ -1,8 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type ServiceName, serviceNames } from '@ordermill/contracts';
+import type { ServiceName } from '@ordermill/contracts';
+import { serviceNames } from '@ordermill/contracts/internal';
 import type { InProcessEventBus } from '@ordermill/eventing/event-sourcing';
 import { testServerUrl } from '@ordermill/testbed/eventing';
-import { createLogger, inProcessBus } from '@ordermill/service-kit';
+import { createLogger } from '@ordermill/service-kit';
+import { inProcessBus } from '@ordermill/service-kit/internal';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';

@@ -1,7 +1,8 @@
 import type { EventBus, PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
 import { orderModule } from '@ordermill/order-core';
 import { PaymentGateway } from '@ordermill/payment-core';
-import { extendService, readEnvironment, type Token, wireService } from '@ordermill/service-kit';
+import { extendService, readEnvironment, type Token } from '@ordermill/service-kit';
+import { wireService } from '@ordermill/service-kit/internal';
 import { VoucherPolicy } from '@ordermill/voucher-core';
 import { expect } from 'chai';
 

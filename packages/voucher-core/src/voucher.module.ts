@@ -1,7 +1,7 @@
 import { catalog } from '@ordermill/contracts';
 import { Database, defineInternalEvents, PostgresUnitOfWork, projectionOf } from '@ordermill/eventing/event-sourcing';
 import { Clock, IdGenerator } from '@ordermill/kernel';
-import { defineService } from '@ordermill/service-kit';
+import { defineService } from '@ordermill/service-kit/internal';
 import { RandomVoucherCodes } from './adapters/codes/random-voucher-codes.js';
 import { voucherRoutes } from './adapters/http/routes.js';
 import { voucherSubscriptions } from './adapters/messaging/subscriptions.js';

@@ -1,2 +1,1 @@
-export { webhookSettings } from './settings.js';
 export { webhookService } from './webhook-service.js';

@@ -1,15 +1,6 @@
 #!/usr/bin/env node
-import {
-  cleanEnvironment,
-  createApp,
-  createLogger,
-  readEnvironment,
-  runChecks,
-  runnerSettings,
-  runProgram,
-  runService,
-  serve,
-} from '@ordermill/service-kit';
+import { createApp, createLogger, readEnvironment, runService, serve } from '@ordermill/service-kit';
+import { cleanEnvironment, runChecks, runnerSettings, runProgram } from '@ordermill/service-kit/internal';
 import { webhookService } from './webhook-service.js';
 
 if (cleanEnvironment(process.env)['WEBHOOK_URL'] !== undefined) await runService(webhookService);

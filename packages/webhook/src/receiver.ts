@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
-import { uuidRegex } from '@ordermill/contracts';
+import { uuidRegex } from '@ordermill/contracts/internal';
 import type { CloudEvent } from '@ordermill/eventing';
-import { explainFailure } from '@ordermill/service-kit';
+import { explainFailure } from '@ordermill/service-kit/internal';
 import { Webhook } from 'standardwebhooks';
 
 /** The server at WEBHOOK_URL. Errors leave out the URL, because it may contain a secret. */

@@ -1,5 +1,6 @@
 import { catalog } from '@ordermill/contracts';
-import { defineTypeOrmService, webhookQueue } from '@ordermill/service-kit';
+import { defineTypeOrmService } from '@ordermill/service-kit';
+import { webhookQueue } from '@ordermill/service-kit/internal';
 import { z } from 'zod';
 import { Receiver } from './receiver.js';
 import { webhookSettings } from './settings.js';

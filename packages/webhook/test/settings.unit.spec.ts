@@ -1,6 +1,6 @@
 import { type Environment, readEnvironment } from '@ordermill/service-kit';
 import { expect } from 'chai';
-import { webhookSettings } from '../src/index.js';
+import { webhookSettings } from '../src/settings.js';
 
 const valid = { WEBHOOK_URL: 'https://www.example.org/webhooks', WEBHOOK_SECRET: `whsec_${btoa('k'.repeat(64))}` };
 const read = (env: Environment) => readEnvironment({ ...valid, ...env }, webhookSettings);

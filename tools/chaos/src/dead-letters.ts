@@ -1,4 +1,5 @@
-import { archiveService, catalog, serviceNames } from '@ordermill/contracts';
+import { catalog } from '@ordermill/contracts';
+import { archiveService, serviceNames } from '@ordermill/contracts/internal';
 import { defaultRetryPolicy, namesOf } from '@ordermill/eventing/event-sourcing';
 import { withChannel } from '@ordermill/testbed/eventing';
 import { z } from 'zod';

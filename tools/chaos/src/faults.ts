@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type ServiceName, serviceNames } from '@ordermill/contracts';
+import type { ServiceName } from '@ordermill/contracts';
+import { serviceNames } from '@ordermill/contracts/internal';
 import type { Random } from './random.js';
 import type { ChaosSystem } from './system.js';
 

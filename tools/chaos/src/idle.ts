@@ -1,4 +1,5 @@
-import { type ServiceName, serviceNames } from '@ordermill/contracts';
+import type { ServiceName } from '@ordermill/contracts';
+import { serviceNames } from '@ordermill/contracts/internal';
 import { type Servers, until } from '@ordermill/testbed';
 import { unpublishedEvents, withServiceDatabase } from './stored-state.js';
 

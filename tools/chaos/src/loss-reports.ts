@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LossChecker, listLostEvents, ServiceDatabase } from '@ordermill/console/internal';
-import { serviceNames } from '@ordermill/contracts';
+import { serviceNames } from '@ordermill/contracts/internal';
 import { databaseUrlOf } from './stored-state.js';
 import type { ChaosSystem } from './system.js';
 

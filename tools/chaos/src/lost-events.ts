@@ -1,6 +1,6 @@
 import { RabbitMqBroker } from '@ordermill/console';
 import { LossChecker, listLostEvents, resendLostEvents, ServiceDatabase } from '@ordermill/console/internal';
-import { archiveService, serviceNames } from '@ordermill/contracts';
+import { archiveService, serviceNames } from '@ordermill/contracts/internal';
 import { until } from '@ordermill/testbed';
 import { databaseUrlOf } from './stored-state.js';
 import type { ChaosSystem } from './system.js';

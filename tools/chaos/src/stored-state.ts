@@ -1,4 +1,4 @@
-import { archiveService } from '@ordermill/contracts';
+import { archiveService } from '@ordermill/contracts/internal';
 import {
   type Catalog,
   type DomainEvent,

@@ -1,4 +1,5 @@
-import { awaitEveryService, type ServiceName } from '@ordermill/contracts';
+import type { ServiceName } from '@ordermill/contracts';
+import { awaitEveryService } from '@ordermill/contracts/internal';
 import { TcpProxy, urlThrough } from '@ordermill/testbed/eventing';
 import { type Environment, type Exit, type Servers, startServers, System } from '@ordermill/testbed';
 import { createSharedDatabase } from './stored-state.js';

@@ -1,6 +1,6 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { serviceNames } from '@ordermill/contracts';
+import { serviceNames } from '@ordermill/contracts/internal';
 import { baseImages, hasImage, provideBaseImages } from './base-images.js';
 import { outputOf, succeeds } from './commands.js';
 import { createOwnShop } from './own-shop.js';

@@ -1,6 +1,7 @@
 import { join, relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { forEveryService, type ServiceName, serviceNames } from '@ordermill/contracts';
+import type { ServiceName } from '@ordermill/contracts';
+import { forEveryService, serviceNames } from '@ordermill/contracts/internal';
 import { freePorts } from './free-ports.js';
 import { planProcesses } from './plan.js';
 import { type Environment, type Exit, type Program, startProgram } from './process.js';

@@ -8,7 +8,7 @@ export const addConsoleCommand = (program: Command): void => {
     .description(consoleDescription)
     .action(async () => {
       // Loaded late, so that other commands start fast.
-      const { openShopConsole } = await import('@ordermill/operations');
+      const { openShopConsole } = await import('@ordermill/operations/internal');
       await openShopConsole(command.optsWithGlobals());
     });
 };

@@ -89,7 +89,7 @@ const runOnEach = async (databases: readonly ShopDatabase[], command: ParsedComm
 
 /** Refuses the virtual host of another shop, and marks an empty one, or the services would take its new queues for another shop's. */
 const checkBroker = async ({ env, interrupted }: Terminal): Promise<void> => {
-  const { checkVirtualHost, planTopology, shopTopology } = await import('@ordermill/operations');
+  const { checkVirtualHost, planTopology, shopTopology } = await import('@ordermill/operations/internal');
   const { withMarkedDatabase } = await import('../shop-databases.js');
   // The plan fails at once if the broker is down, while the check would wait.
   await planTopology(...shopTopology(env, 'ordermill'));

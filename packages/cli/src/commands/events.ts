@@ -13,7 +13,8 @@ import {
   warn,
   wholeNumber,
 } from '@ordermill/console/cli';
-import { type ArchivedEvent, eventOperations, eventPage, type ReplayResponse, replayResponse } from '@ordermill/contracts';
+import { eventPage, type ReplayResponse, replayResponse } from '@ordermill/contracts';
+import { type ArchivedEvent, eventOperations } from '@ordermill/contracts/internal';
 import { type Command, InvalidArgumentError } from 'commander';
 
 interface ListOptions {

@@ -1,6 +1,7 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { printResult, type Terminal } from '@ordermill/console/cli';
-import { apiKeyName, apiKeyPrefix, keyRoles, type Role } from '@ordermill/contracts';
+import type { Role } from '@ordermill/contracts';
+import { apiKeyName, apiKeyPrefix, keyRoles } from '@ordermill/contracts/internal';
 import { type Command, InvalidArgumentError } from 'commander';
 
 /** These commands need no running system. */

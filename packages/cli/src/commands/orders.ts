@@ -1,6 +1,5 @@
 import { numberOf, printResult, type Session, tableOf, timeText, trimmed, warn, wholeNumber } from '@ordermill/console/cli';
 import {
-  orderOperations,
   orderPage,
   type OrderResponse,
   type OrderStatus,
@@ -8,6 +7,7 @@ import {
   type PaymentStatus,
   paymentStatus,
 } from '@ordermill/contracts';
+import { orderOperations } from '@ordermill/contracts/internal';
 import { type Command, Option } from 'commander';
 
 interface OrdersOptions {

@@ -12,7 +12,8 @@ import {
   timeText,
   warn,
 } from '@ordermill/console/cli';
-import { projectionList, type ProjectionResponse, projectionResponse, systemOperations } from '@ordermill/contracts';
+import { projectionList, type ProjectionResponse, projectionResponse } from '@ordermill/contracts';
+import { systemOperations } from '@ordermill/contracts/internal';
 import type { Command } from 'commander';
 
 interface ProjectionOptions {

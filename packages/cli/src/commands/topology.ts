@@ -8,7 +8,7 @@ import {
   tableOf,
   type Terminal,
 } from '@ordermill/console/cli';
-import type { TopologyItem } from '@ordermill/operations';
+import type { TopologyItem } from '@ordermill/operations/internal';
 import { type Command, CommanderError } from 'commander';
 
 const changesCode = 2;
@@ -22,7 +22,7 @@ export const addTopologyCommands = (program: Command, terminal: Terminal): void 
     terminal.interrupted.throwIfAborted();
     const { namespace = 'ordermill' } = program.opts<ConnectionOptions>();
     // Loaded late, so that other commands start fast.
-    const operations = await import('@ordermill/operations');
+    const operations = await import('@ordermill/operations/internal');
     try {
       if (action === 'applyTopology' && namespace === 'ordermill') {
         const { withMarkedDatabase } = await import('../shop-databases.js');

@@ -1,5 +1,6 @@
 import { confirm, count, printResult, type Session, trimmed, warn } from '@ordermill/console/cli';
-import { userErasure, userExport, userOperations } from '@ordermill/contracts';
+import { userErasure, userExport } from '@ordermill/contracts';
+import { userOperations } from '@ordermill/contracts/internal';
 import type { Command } from 'commander';
 
 export const addUserCommands = (program: Command, connect: () => Session): void => {

@@ -5,7 +5,7 @@ import { devNull, tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { CommandFailure, confirm, type Terminal, warn } from '@ordermill/console/cli';
-import { databaseNameOf, quoteForShell } from '@ordermill/service-kit';
+import { databaseNameOf, quoteForShell } from '@ordermill/service-kit/internal';
 import { findClient, runClient } from '../client-programs.js';
 import { dumpDatabase, poolerRefusal } from '../commands/backup.js';
 import { inspectDumpSource, inspectServer, query, readServerUrl } from '../shop-databases.js';

@@ -11,7 +11,7 @@ export { addScheduleCommands } from './commands/schedules.js';
 export { addStatusCommand } from './commands/status.js';
 export { addTimerCommands } from './commands/timers.js';
 export { addConsoleFlags, consoleDescription, type ConsoleFlags, readConsoleFlags } from './console-flags.js';
-export { code, time, trimmed } from './input.js';
+export { code, trimmed } from './input.js';
 export { configureProgram, processTerminal, runProgram, versionIn } from './program.js';
 export {
   CommandFailure,
@@ -22,11 +22,9 @@ export {
   numberText,
   printList,
   printResult,
-  ProgressBar,
   tableOf,
   type Terminal,
   timeText,
   warn,
-  warnUnavailable,
   wholeNumber,
 } from './terminal.js';

@@ -1,5 +1,7 @@
 import { expect } from 'chai';
-import { dateOrTime, dayIn, paymentTotalsQuery } from '../../src/index.js';
+import { paymentTotalsQuery } from '../../src/index.js';
+import { dateOrTime } from '../../src/library/fields.js';
+import { dayIn } from '../../src/internal.js';
 
 const period = (change: object) => paymentTotalsQuery.safeParse({ from: '2026-11-21', to: '2026-11-21', ...change });
 

@@ -1,4 +1,4 @@
-import type { ArchivedEvent } from '@ordermill/contracts';
+import type { ArchivedEvent } from '@ordermill/contracts/internal';
 import type { Clock } from '@ordermill/kernel';
 import type { EventArchive } from './ports/event-archive.js';
 import type { ClaimedReplay, Replays, ServiceQueues } from './ports/replays.js';

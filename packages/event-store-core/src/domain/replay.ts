@@ -1,4 +1,5 @@
-import { catalog, type ReplayBody, type ReplayResponse, serviceNames } from '@ordermill/contracts';
+import { catalog, type ReplayBody, type ReplayResponse } from '@ordermill/contracts';
+import { serviceNames } from '@ordermill/contracts/internal';
 import { invalidField } from '@ordermill/kernel';
 
 export type Replay = ReplayResponse;

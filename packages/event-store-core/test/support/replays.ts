@@ -1,4 +1,4 @@
-import type { ArchivedEvent } from '@ordermill/contracts';
+import type { ArchivedEvent } from '@ordermill/contracts/internal';
 import { Arrivals } from '@ordermill/testbed/eventing';
 import type { ClaimedReplay } from '../../src/application/ports/replays.js';
 import { RunReplay } from '../../src/application/run-replay.js';

@@ -1,12 +1,6 @@
 import { STATUS_CODES } from 'node:http';
-import {
-  type Operation,
-  type OperationResponse,
-  type Problem,
-  type ProblemCode,
-  type ProblemMeaning,
-  problems,
-} from '@ordermill/contracts';
+import { type Operation, type OperationResponse, type Problem, type ProblemCode, problems } from '@ordermill/contracts';
+import type { ProblemMeaning } from '@ordermill/contracts/internal';
 import { componentOf, type JsonSchema } from './schemas.js';
 
 interface ResponseOptions {

@@ -1,4 +1,5 @@
-import { type Operation, operations, type RequestExample, schemas } from '@ordermill/contracts';
+import { type Operation, operations, type RequestExample } from '@ordermill/contracts';
+import { schemas } from '@ordermill/contracts/internal';
 import { isRepeatable, responseHeaders, responsesOf, shareResponses } from './openapi-responses.js';
 import { type JsonSchema, sampleOf, toJsonSchemas, version } from './schemas.js';
 

@@ -1,4 +1,4 @@
-import { isSafeUrl, IssuerMismatch } from '@ordermill/service-kit';
+import { isSafeUrl, IssuerMismatch } from '@ordermill/service-kit/internal';
 import * as client from 'openid-client';
 import { type Failure, isRefusal, readFailure, refusesClient, toError, toGrantUsedUp } from './failures.js';
 

@@ -1,5 +1,6 @@
 import { DomainError } from '@ordermill/kernel';
-import { type AppMiddleware, type Authenticator, IssuerMismatch, type Logger } from '@ordermill/service-kit';
+import type { AppMiddleware, Logger } from '@ordermill/service-kit';
+import { type Authenticator, IssuerMismatch } from '@ordermill/service-kit/internal';
 import * as client from 'openid-client';
 import type { GatewayDatabase } from '../database.js';
 import { digestOf, newSecret, SecretCookie } from '../sessions/secrets.js';

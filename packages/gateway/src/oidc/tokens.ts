@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { DomainError } from '@ordermill/kernel';
-import type { Authenticator } from '@ordermill/service-kit';
+import type { Authenticator } from '@ordermill/service-kit/internal';
 import { type Session, type Sessions, type SignedInUser, staffRoleOf } from '../sessions/sessions.js';
 import { ProviderRefusal } from './failures.js';
 import type { TokenResponse } from './provider.js';

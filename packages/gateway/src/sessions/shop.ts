@@ -1,6 +1,7 @@
 import type { ShopSettings } from '@ordermill/contracts';
 import { DomainError } from '@ordermill/kernel';
-import type { Authenticator, shopSettings } from '@ordermill/service-kit';
+import type { shopSettings } from '@ordermill/service-kit';
+import type { Authenticator } from '@ordermill/service-kit/internal';
 import type { z } from 'zod';
 import type { RequestUser } from './user.js';
 

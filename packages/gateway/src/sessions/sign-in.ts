@@ -1,7 +1,8 @@
 import type { Router, RouterContext } from '@koa/router';
 import { type SessionResponse, signInBody } from '@ordermill/contracts';
 import { invalidField } from '@ordermill/kernel';
-import { type PrincipalState, readBody, parseRequestBody, type StaticAuth } from '@ordermill/service-kit';
+import { parseRequestBody, type PrincipalState } from '@ordermill/service-kit';
+import { readBody, type StaticAuth } from '@ordermill/service-kit/internal';
 import type { SecretCookie } from './secrets.js';
 import { type Session, type Sessions, type SignedInUser, staffRoleOf, type Tokens } from './sessions.js';
 

@@ -1,6 +1,7 @@
 import type { RouterContext } from '@koa/router';
 import { DomainError } from '@ordermill/kernel';
-import { type Authenticator, credentialOf, HttpProblem } from '@ordermill/service-kit';
+import { HttpProblem } from '@ordermill/service-kit';
+import { type Authenticator, credentialOf } from '@ordermill/service-kit/internal';
 import type { SecretCookie } from './secrets.js';
 import { type Sessions, type StaffRole, staffRoleOf } from './sessions.js';
 import type { SignInMethod } from './sign-in.js';

@@ -1,4 +1,4 @@
-import { forEveryService } from '@ordermill/contracts';
+import { forEveryService } from '@ordermill/contracts/internal';
 import { Database } from '@ordermill/eventing/event-sourcing';
 import { TcpProxy, testServerUrl } from '@ordermill/testbed/eventing';
 import { createLogger, HttpServer } from '@ordermill/service-kit';

@@ -3,7 +3,7 @@ import { createServer, type RequestListener, type Server, type ServerOptions } f
 import { connect, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { Worker } from 'node:worker_threads';
-import { forEveryService } from '@ordermill/contracts';
+import { forEveryService } from '@ordermill/contracts/internal';
 import { createLogger, HttpServer } from '@ordermill/service-kit';
 import { freePort } from '@ordermill/testbed';
 import { afterEach } from 'mocha';

@@ -10,7 +10,7 @@ import {
   type ServiceDatabase,
   type Sources,
 } from '@ordermill/console/internal';
-import { archiveService } from '@ordermill/contracts';
+import { archiveService } from '@ordermill/contracts/internal';
 import { groupBy } from '@ordermill/eventing/internal';
 import { DomainError } from '@ordermill/kernel';
 import { streamsIn } from './erasure-sql.js';

@@ -1,9 +1,9 @@
 import type { ServiceDatabase } from '@ordermill/console/internal';
-import { deriveErasureRules, type ErasureRule } from '@ordermill/contracts';
+import { deriveErasureRules, type ErasureRule } from '@ordermill/contracts/internal';
 import { groupBy } from '@ordermill/eventing/internal';
 import { internalEventData as orderEvents, otherStreams } from '@ordermill/order-core/operations';
 import { failureCategory, internalEventData as paymentEvents } from '@ordermill/payment-core/operations';
-import type { ErasureSql, PersonalData } from '@ordermill/service-kit';
+import type { ErasureSql, PersonalData } from '@ordermill/service-kit/internal';
 import { internalEventData as voucherEvents } from '@ordermill/voucher-core/operations';
 
 export const erasureRules = deriveErasureRules({ ...orderEvents, ...paymentEvents, ...voucherEvents });

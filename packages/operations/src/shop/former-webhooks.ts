@@ -2,7 +2,7 @@
 import { RabbitMqBroker } from '@ordermill/console';
 import { readQueues, ServiceDatabase, type Sources } from '@ordermill/console/internal';
 import type { QueueResponse } from '@ordermill/contracts/library';
-import { webhookQueue } from '@ordermill/service-kit';
+import { webhookQueue } from '@ordermill/service-kit/internal';
 import { blocked, listOf } from './erasure-checks.js';
 
 /** Throws `erasure_blocked` if webhooks are turned off, and some were never delivered. `orderUrl` is the database of the order service. */

@@ -1,13 +1,6 @@
 import type { ServiceDatabase } from '@ordermill/console/internal';
-import {
-  endedDisputeCases,
-  manualRefund,
-  type PaymentCase,
-  type SystemProblem,
-  orderNumberOf,
-  unbalancedCase,
-  undecidedCase,
-} from '@ordermill/contracts';
+import { orderNumberOf, type PaymentCase, type SystemProblem } from '@ordermill/contracts';
+import { endedDisputeCases, manualRefund, unbalancedCase, undecidedCase } from '@ordermill/contracts/internal';
 import {
   hasRefusedPage,
   type KeyRefusal,

@@ -1,6 +1,6 @@
 import { type ConsoleFlags, readConsoleFlags } from '@ordermill/console/cli';
 import { openConsole } from '@ordermill/console/internal';
-import { adviseShopCommands, ExplainedError, runProcess } from '@ordermill/service-kit';
+import { adviseShopCommands, ExplainedError, runProcess } from '@ordermill/service-kit/internal';
 import { runService } from './service.js';
 import { shopNamespace } from './shop.js';
 import { Operations } from './shop-console.js';

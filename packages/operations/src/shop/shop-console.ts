@@ -1,8 +1,10 @@
 import { type ConsoleOptions, OperationsConsole, RabbitMqBroker } from '@ordermill/console';
 import { anyApplication, type Extend, mountGuarded, type ServiceDatabase, type Sources } from '@ordermill/console/internal';
-import { type CrashTest, crashTestOperations, type SystemProblem, userOperations } from '@ordermill/contracts';
+import type { CrashTest, SystemProblem } from '@ordermill/contracts';
+import { crashTestOperations, userOperations } from '@ordermill/contracts/internal';
 import { DomainError } from '@ordermill/kernel';
-import { type AppMiddleware, mount } from '@ordermill/service-kit';
+import type { AppMiddleware } from '@ordermill/service-kit';
+import { mount } from '@ordermill/service-kit/internal';
 import { measureFailingEvents, measureLosses } from './event-metrics.js';
 import { measurePayments } from './payment-problems.js';
 import { shopApplication, shopNamespace } from './shop.js';

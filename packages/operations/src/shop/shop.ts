@@ -1,13 +1,6 @@
 import type { Application, KnownEvent, ServiceDatabase } from '@ordermill/console/internal';
-import {
-  approvalEventsOf,
-  archiveService,
-  catalog,
-  type OrderStatus,
-  orderStatusAfter,
-  serviceNames,
-  type SystemProblem,
-} from '@ordermill/contracts';
+import { catalog, type OrderStatus, type SystemProblem } from '@ordermill/contracts';
+import { approvalEventsOf, archiveService, orderStatusAfter, serviceNames } from '@ordermill/contracts/internal';
 import {
   type Catalog,
   type CloudEvent,
@@ -18,7 +11,7 @@ import {
 } from '@ordermill/eventing/event-sourcing';
 import { DomainError } from '@ordermill/kernel';
 import { findOrderByNumber } from '@ordermill/order-core/operations';
-import { readExposure } from '@ordermill/service-kit';
+import { readExposure } from '@ordermill/service-kit/internal';
 import { orderProblems } from './order-problems.js';
 import { paymentProblems } from './payment-problems.js';
 

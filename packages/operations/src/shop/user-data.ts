@@ -1,11 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import type { ServiceDatabase, Sources } from '@ordermill/console/internal';
-import { archiveService, paymentResponse, type ServiceName, type userErasure, voucherResponse } from '@ordermill/contracts';
+import { paymentResponse, type ServiceName, type userErasure, voucherResponse } from '@ordermill/contracts';
+import { archiveService } from '@ordermill/contracts/internal';
 import { eraseEvents, exportEvents } from '@ordermill/event-store-core/operations';
 import { DomainError, isError } from '@ordermill/kernel';
 import { exportOrders, orderData } from '@ordermill/order-core/operations';
 import { eraseTypedReferences, paymentData, withRefundNotes } from '@ordermill/payment-core/operations';
-import type { PersonalData } from '@ordermill/service-kit';
+import type { PersonalData } from '@ordermill/service-kit/internal';
 import { grantedVouchersSql, voucherData } from '@ordermill/voucher-core/operations';
 import { v5, v7 } from 'uuid';
 import type { z } from 'zod';

@@ -1,4 +1,4 @@
-import { orderCalls } from '@ordermill/contracts';
+import { orderCalls } from '@ordermill/contracts/internal';
 import { type Clock, parseCall, requireCustomer } from '@ordermill/kernel';
 import { cancelByShop, type Cause, expectCustomerMayCancel } from '../domain/cancellation.js';
 import { decide } from '../domain/decide.js';

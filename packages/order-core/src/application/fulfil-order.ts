@@ -1,4 +1,5 @@
-import { orderCalls, orderOperations, parcelOperations, type Shipment } from '@ordermill/contracts';
+import type { Shipment } from '@ordermill/contracts';
+import { orderCalls, orderOperations, parcelOperations } from '@ordermill/contracts/internal';
 import { type Clock, DomainError, parseCall, parseInput } from '@ordermill/kernel';
 import { decide, type OrderStep } from '../domain/decide.js';
 import { expectVersion, type Lines, type Order } from '../domain/order.js';

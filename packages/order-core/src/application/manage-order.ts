@@ -1,4 +1,5 @@
-import { backOfficeOperations, type OrderNote, parcelOperations } from '@ordermill/contracts';
+import type { OrderNote } from '@ordermill/contracts';
+import { backOfficeOperations, parcelOperations } from '@ordermill/contracts/internal';
 import type { Clock } from '@ordermill/kernel';
 import { givenAddress } from '../domain/address.js';
 import type { CustomerCorrection } from '../domain/customer.js';

@@ -1,4 +1,5 @@
-import { isPseudonym, orderCalls, type OrderDetails, type PaymentMode } from '@ordermill/contracts';
+import type { OrderDetails, PaymentMode } from '@ordermill/contracts';
+import { isPseudonym, orderCalls } from '@ordermill/contracts/internal';
 import { type Clock, formatMoney, type IdGenerator, invalidField, parseCall } from '@ordermill/kernel';
 import { decide } from '../domain/decide.js';
 import type { Order } from '../domain/order.js';

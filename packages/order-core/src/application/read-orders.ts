@@ -1,12 +1,5 @@
-import {
-  orderCalls,
-  type OrderHistory,
-  type OrderListQuery,
-  orderListQuery,
-  type OrderResponse,
-  type Page,
-  withNotes,
-} from '@ordermill/contracts';
+import { type OrderHistory, type OrderListQuery, orderListQuery, type OrderResponse, type Page } from '@ordermill/contracts';
+import { orderCalls, withNotes } from '@ordermill/contracts/internal';
 import { causalOrder, parseCall, requireCustomer } from '@ordermill/kernel';
 import { type Order, orderNotFound } from '../domain/order.js';
 import type { Notes, PaymentSummaries, Timeline } from './ports/history.js';

@@ -1,4 +1,4 @@
-import { orderCalls } from '@ordermill/contracts';
+import { orderCalls } from '@ordermill/contracts/internal';
 import { parseCall, parseInput } from '@ordermill/kernel';
 
 /** What every command about an existing order names. The caller has checked that `requestedBy` may give the command. */

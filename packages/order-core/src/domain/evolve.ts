@@ -1,4 +1,4 @@
-import { orderStatusAfter } from '@ordermill/contracts';
+import { orderStatusAfter } from '@ordermill/contracts/internal';
 import { afterItemsCancelled } from './cancellation.js';
 import { afterHoldStep } from './stored-holds.js';
 import type { Milestones, Order, OrderEvent, OrderState } from './order.js';

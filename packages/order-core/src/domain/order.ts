@@ -1,15 +1,15 @@
-import {
-  type CancellationResponse,
-  type EventOf,
-  isPseudonym,
-  type LineQuantity,
-  type OrderDetails,
-  type OrderItem,
-  type OrderStatus,
-  type PaymentMode,
-  type ReturnResponse,
-  type Shipment,
+import type {
+  CancellationResponse,
+  EventOf,
+  LineQuantity,
+  OrderDetails,
+  OrderItem,
+  OrderStatus,
+  PaymentMode,
+  ReturnResponse,
+  Shipment,
 } from '@ordermill/contracts';
+import { isPseudonym } from '@ordermill/contracts/internal';
 import { DomainError } from '@ordermill/kernel';
 
 export type OrderEvent = EventOf<

@@ -1,4 +1,5 @@
-import { maximumAmount, type OrderItem } from '@ordermill/contracts';
+import type { OrderItem } from '@ordermill/contracts';
+import { maximumAmount } from '@ordermill/contracts/internal';
 import { compareMoney, decimalsOf, DomainError, formatMoney, invalidField, type Money, parseMoney } from '@ordermill/kernel';
 import { sumOf } from './shares.js';
 

@@ -1,4 +1,5 @@
-import { type EventData, maximumAmount, orderIdParam, orderNumberOf, type OrderProgress } from '@ordermill/contracts';
+import { type EventData, orderNumberOf, type OrderProgress } from '@ordermill/contracts';
+import { maximumAmount, orderIdParam } from '@ordermill/contracts/internal';
 import { defaultRefundOf, DomainError, formatMoney, invalidField, parseMoney } from '@ordermill/kernel';
 import type { Lines, Order } from './order.js';
 import type { ItemRefund, PaymentSummary } from './payment-summary.js';

@@ -1,4 +1,5 @@
-import { compactCode, type EventOf, type HoldReason, type Shipment, type ShippingAddress } from '@ordermill/contracts';
+import type { EventOf, HoldReason, Shipment, ShippingAddress } from '@ordermill/contracts';
+import { compactCode } from '@ordermill/contracts/internal';
 import { DomainError } from '@ordermill/kernel';
 import { isSameAddress } from './address.js';
 import { holdReasonOf, isHeldUntilPaid, isOnHold, pendingApprovalsOf } from './holds.js';

@@ -1,8 +1,9 @@
-import { orderPolicyOperations } from '@ordermill/contracts';
+import { orderPolicyOperations } from '@ordermill/contracts/internal';
 import { InProcessEventBus, newId } from '@ordermill/eventing/event-sourcing';
 import { InMemoryDeadLetterStore, openTestDatabase } from '@ordermill/testbed/eventing';
 import { Clock, IdGenerator } from '@ordermill/kernel';
-import { extendService, type Resolve, wireService, type Wiring } from '@ordermill/service-kit';
+import { extendService, type Resolve, type Wiring } from '@ordermill/service-kit';
+import { wireService } from '@ordermill/service-kit/internal';
 import { expect } from 'chai';
 import sinon from 'sinon';
 import { allPagesOf } from '../../src/adapters/http/exports.js';

@@ -1,7 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import type { OrderListQuery } from '@ordermill/contracts';
 import { testServerUrl } from '@ordermill/testbed/eventing';
-import { createLogger, createService, inProcessBus, type Service } from '@ordermill/service-kit';
+import { createLogger } from '@ordermill/service-kit';
+import { createService, inProcessBus, type Service } from '@ordermill/service-kit/internal';
 import { eventually } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { orderModule, OrderQueries, PlaceOrder } from '../../src/index.js';

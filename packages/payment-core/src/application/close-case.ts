@@ -1,4 +1,4 @@
-import { unbalancedCase } from '@ordermill/contracts';
+import { unbalancedCase } from '@ordermill/contracts/internal';
 import type { Clock } from '@ordermill/kernel';
 import { acceptImbalance } from '../domain/balance/unbalanced-case.js';
 import { closeCase, type DisputeEnd, endUnreportedDispute } from '../domain/disputes/cases.js';

@@ -1,4 +1,5 @@
-import { orderIdParam, type Page, paymentListQuery, type PaymentStatus, text } from '@ordermill/contracts';
+import { type Page, paymentListQuery, type PaymentStatus } from '@ordermill/contracts';
+import { orderIdParam, text } from '@ordermill/contracts/internal';
 import { parseCall, requireCustomer } from '@ordermill/kernel';
 import { type Payment, paymentNotFound } from '../domain/payment.js';
 import type { PaymentQueries } from './ports/repositories.js';

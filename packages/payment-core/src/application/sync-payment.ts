@@ -1,4 +1,4 @@
-import { uuidParam } from '@ordermill/contracts';
+import { uuidParam } from '@ordermill/contracts/internal';
 import { invalidField } from '@ordermill/kernel';
 import type { Payment } from '../domain/payment.js';
 import type { NamedPage, PayOnPage } from './collecting/pay-on-page.js';

@@ -1,5 +1,5 @@
 // Builds a payment from its events. A step of more than a few lines lies in the folder of its topic.
-import { sentUnpaidCase } from '@ordermill/contracts';
+import { sentUnpaidCase } from '@ordermill/contracts/internal';
 import { evolveIntents } from './balance/intents.js';
 import { evolveAcceptance } from './balance/unbalanced-case.js';
 import {

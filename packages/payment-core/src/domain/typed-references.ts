@@ -1,5 +1,5 @@
 // The references that people type for money outside the gateway. They are copied from bank statements, so they are personal data.
-import { isPseudonym } from '@ordermill/contracts';
+import { isPseudonym } from '@ordermill/contracts/internal';
 import type { StoredPayment } from './payment.js';
 
 export interface TypedReference {

@@ -1,7 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import type { EventBus, PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
 import { DomainError } from '@ordermill/kernel';
-import { extendService, readEnvironment, type ServiceModule, wireService } from '@ordermill/service-kit';
+import { extendService, readEnvironment, type ServiceModule } from '@ordermill/service-kit';
+import { wireService } from '@ordermill/service-kit/internal';
 import { expect } from 'chai';
 import { BackOffice } from '../../src/application/ports/back-office.js';
 import { PaymentGateway, paymentModule, SyncPayment, type SyncPaymentInput } from '../../src/index.js';

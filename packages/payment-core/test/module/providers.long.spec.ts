@@ -1,7 +1,8 @@
 import type { LedgerEntry } from '@ordermill/contracts';
 import type { EventBus, PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
 import { Clock } from '@ordermill/kernel';
-import { extendService, readEnvironment, type ServiceModule, wireService } from '@ordermill/service-kit';
+import { extendService, readEnvironment, type ServiceModule } from '@ordermill/service-kit';
+import { wireService } from '@ordermill/service-kit/internal';
 import { expect } from 'chai';
 import { BackOffice } from '../../src/application/ports/back-office.js';
 import {

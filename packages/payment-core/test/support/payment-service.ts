@@ -1,7 +1,8 @@
 import { createHash, randomUUID } from 'node:crypto';
 import type { CheckoutResponse, OrderDetails, PaymentMode, PaymentResponse, Problem } from '@ordermill/contracts';
 import { testServerUrl } from '@ordermill/testbed/eventing';
-import { createService, HttpServer, inProcessBus, type Service, type ServiceModule } from '@ordermill/service-kit';
+import { HttpServer, type ServiceModule } from '@ordermill/service-kit';
+import { createService, inProcessBus, type Service } from '@ordermill/service-kit/internal';
 import { until } from '@ordermill/testbed';
 import { pino } from 'pino';
 import { paymentModule } from '../../src/index.js';

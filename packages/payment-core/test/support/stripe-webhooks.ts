@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { stripeOperations } from '@ordermill/contracts';
+import { stripeOperations } from '@ordermill/contracts/internal';
 import { Stripe } from 'stripe';
 import type { Announce } from './stripe-objects.js';
 

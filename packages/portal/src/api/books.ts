@@ -1,13 +1,6 @@
 // The merchant's books. All calls are for admins, and they count days in the reader's time zone.
-import type {
-  ExportFormat,
-  LedgerEntry,
-  OrderResponse,
-  Page,
-  PaymentCaseList,
-  PaymentResponse,
-  PaymentTotal,
-} from '@ordermill/contracts';
+import type { LedgerEntry, OrderResponse, Page, PaymentCaseList, PaymentResponse, PaymentTotal } from '@ordermill/contracts';
+import type { ExportFormat } from '@ordermill/contracts/internal';
 import { queryOptions } from '@tanstack/react-query';
 import { paymentPath, usePaymentAction } from './payments.js';
 import { request, withQuery } from './request.js';

@@ -13,7 +13,6 @@ import type {
   DeadLetterResponse,
   DeadLetterSummaryResponse,
   DiscardManyResponse,
-  EventPage,
   HeldSubjectResponse,
   JobList,
   JourneyResponse,
@@ -36,6 +35,7 @@ import type {
   TimerResponse,
   TimerTotals,
 } from '@ordermill/contracts';
+import type { EventPage } from '@ordermill/contracts/internal';
 import { keepPreviousData, queryOptions, useMutation, useQueryClient } from '@tanstack/react-query';
 import { isNotFound, queryOf, request, withQuery } from './request.js';
 

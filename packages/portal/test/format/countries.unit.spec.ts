@@ -1,4 +1,4 @@
-import { schemas } from '@ordermill/contracts';
+import { schemas } from '@ordermill/contracts/internal';
 import { expect } from 'chai';
 import { listCountries, withValue } from '../../src/format/countries.js';
 

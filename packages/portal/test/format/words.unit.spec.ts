@@ -1,4 +1,5 @@
-import { isPseudonym, orderNumberOf } from '@ordermill/contracts';
+import { orderNumberOf } from '@ordermill/contracts';
+import { isPseudonym } from '@ordermill/contracts/internal';
 import { expect } from 'chai';
 import { eventDetails, eventTitle } from '../../src/format/events.js';
 import { cancelReason, isErased, notCancellable, orderName, orderTitle, sentence, voucherBadge } from '../../src/format/words.js';

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { apiKeyName, apiKeyPrefix, keyRoles, userIdPrefixes } from '@ordermill/contracts';
+import { apiKeyName, apiKeyPrefix, keyRoles, userIdPrefixes } from '@ordermill/contracts/internal';
 import { Authenticator, type Principal } from '@ordermill/http-kit';
 
 /** Principals by the SHA-256 of their key, in lower-case hex. */

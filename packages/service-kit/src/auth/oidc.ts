@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { keyRoles, userIdPrefixes } from '@ordermill/contracts';
+import { keyRoles, userIdPrefixes } from '@ordermill/contracts/internal';
 import { pauseBefore } from '@ordermill/eventing/internal';
 import { Authenticator, explainFailure, isSafeUrl, type Logger, type Principal } from '@ordermill/http-kit';
 import { DomainError } from '@ordermill/kernel';

@@ -1,4 +1,4 @@
-import { serviceNames, servicePaths } from '@ordermill/contracts';
+import { serviceNames, servicePaths } from '@ordermill/contracts/internal';
 import { z } from 'zod';
 
 const namesAndPaths = [

@@ -1,4 +1,4 @@
-import { approvalEventsOf, archiveService } from '@ordermill/contracts';
+import { approvalEventsOf, archiveService } from '@ordermill/contracts/internal';
 import type { Subscribers } from '@ordermill/eventing';
 import { type Environment, readEnvironment } from '@ordermill/http-kit';
 import { z } from 'zod';

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { type ExportFormat, exportTypes } from '@ordermill/contracts';
+import { type ExportFormat, exportTypes } from '@ordermill/contracts/internal';
 import type { OperationRequest } from '@ordermill/http-kit';
 import { csvOf, type Table, xlsxOf } from './spreadsheets.js';
 

@@ -1,4 +1,5 @@
-import { type catalog as shopCatalog, type EventType, servicePaths } from '@ordermill/contracts';
+import type { catalog as shopCatalog, EventType } from '@ordermill/contracts';
+import { servicePaths } from '@ordermill/contracts/internal';
 import type { OutputOf } from '@ordermill/eventing';
 import type { Catalog, CloudEvent, Handlers, Migration } from '@ordermill/eventing/event-sourcing';
 import { ExplainedError } from '@ordermill/http-kit';

@@ -1,6 +1,6 @@
 // The shop's services store times and ids in events, which are never changed. So a wrong answer of a team's adapter must fail before it is stored.
 import { inspect, types } from 'node:util';
-import { uuidRegex } from '@ordermill/contracts';
+import { uuidRegex } from '@ordermill/contracts/internal';
 import { Clock, IdGenerator, SystemClock } from '@ordermill/kernel';
 import type { Token } from './wiring.js';
 

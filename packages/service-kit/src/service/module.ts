@@ -1,5 +1,6 @@
 import type Router from '@koa/router';
-import type { ConsumedBy, EventData, ServiceName } from '@ordermill/contracts';
+import type { EventData, ServiceName } from '@ordermill/contracts';
+import type { ConsumedBy } from '@ordermill/contracts/internal';
 import {
   type Catalog,
   type CloudEvent,

@@ -1,4 +1,4 @@
-import { serviceNames } from '@ordermill/contracts';
+import { serviceNames } from '@ordermill/contracts/internal';
 import type { PrecedenceOptions } from '@ordermill/eventing/internal';
 import type { ServiceOptions } from './service-parts.js';
 

@@ -1,5 +1,6 @@
 // Finds the mistakes in an added service that would otherwise show only when an event or a request arrives.
-import { approvalEventsOf, catalog } from '@ordermill/contracts';
+import { catalog } from '@ordermill/contracts';
+import { approvalEventsOf } from '@ordermill/contracts/internal';
 import { type EventSchemas, matchesTopic } from '@ordermill/eventing';
 import type { Database } from '@ordermill/eventing/event-sourcing';
 import type { HostedConsumer } from '@ordermill/eventing/internal';

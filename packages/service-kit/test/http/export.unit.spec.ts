@@ -1,13 +1,14 @@
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type ExportFormat, exportTypes } from '@ordermill/contracts';
+import { type ExportFormat, exportTypes } from '@ordermill/contracts/internal';
 import { expect } from 'chai';
 import { unzipSync } from 'fflate';
 import { readXlsx } from 'hucre/xlsx';
 import { SaxesParser } from 'saxes';
 import { csvCellOf } from '../../src/http/spreadsheets.js';
-import { type Cell, createApp, createLogger, HttpServer, sendTable } from '../../src/index.js';
+import { createApp, createLogger, HttpServer } from '../../src/index.js';
+import { type Cell, sendTable } from '../../src/internal.js';
 
 describe('An export', () => {
   it('writes no cell that a spreadsheet runs as a formula, and leaves other text as it is', () => {

@@ -3,7 +3,8 @@ import { databaseOfUrl } from '@ordermill/eventing/internal';
 import { createEmptyDatabase } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import pg from 'pg';
-import { createLogger, type Environment, openDatabase, readExposure } from '../../src/index.js';
+import { createLogger, type Environment } from '../../src/index.js';
+import { openDatabase, readExposure } from '../../src/internal.js';
 
 for (const layout of ['shared', 'separate'])
   describe(`A ${layout} database of a host that grants new tables to its anonymous role`, () => {

@@ -13,7 +13,8 @@ import {
   tagged,
   unmanaged,
 } from 'inversify';
-import { wireService, type Wiring } from '../../src/index.js';
+import type { Wiring } from '../../src/index.js';
+import { wireService } from '../../src/internal.js';
 
 abstract class Port {
   abstract readonly dependency?: unknown;

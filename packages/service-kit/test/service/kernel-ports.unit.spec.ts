@@ -2,7 +2,8 @@ import { randomUUID } from 'node:crypto';
 import type { EventBus, PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
 import { Clock, IdGenerator } from '@ordermill/kernel';
 import { expect } from 'chai';
-import { wireService, type Wiring } from '../../src/index.js';
+import type { Wiring } from '../../src/index.js';
+import { wireService } from '../../src/internal.js';
 
 class UseCase {
   constructor(

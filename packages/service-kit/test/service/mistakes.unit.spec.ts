@@ -4,16 +4,8 @@ import type { EventBus, PostgresUnitOfWork } from '@ordermill/eventing/event-sou
 import { Clock } from '@ordermill/kernel';
 import { expect } from 'chai';
 import sinon from 'sinon';
-import {
-  approvalSettings,
-  defineTypeOrmService,
-  extendService,
-  type PrincipalState,
-  readEnvironment,
-  subscribersOf,
-  wireService,
-  type Wiring,
-} from '../../src/index.js';
+import { defineTypeOrmService, extendService, type PrincipalState, readEnvironment, type Wiring } from '../../src/index.js';
+import { approvalSettings, subscribersOf, wireService } from '../../src/internal.js';
 import { bareService } from '../support/host.js';
 
 const nothing = () => Promise.resolve();

@@ -1,6 +1,7 @@
 import type { EventBus, PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
 import { expect } from 'chai';
-import { wireService, type Wiring } from '../../src/index.js';
+import type { Wiring } from '../../src/index.js';
+import { wireService } from '../../src/internal.js';
 
 abstract class Carrier {
   abstract readonly name: string;

@@ -1,6 +1,7 @@
 import type { CloudEvent, EventBus, PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
 import { expect } from 'chai';
-import { type BaseAdapters, extendService, readEnvironment, type ServiceModule, wireService } from '../../src/index.js';
+import { type BaseAdapters, extendService, readEnvironment, type ServiceModule } from '../../src/index.js';
+import { wireService } from '../../src/internal.js';
 import { bareService } from '../support/host.js';
 
 type Handle = BaseAdapters['timers'][string];

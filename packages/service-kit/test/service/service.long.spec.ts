@@ -13,15 +13,8 @@ import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import sinon from 'sinon';
 import { z } from 'zod';
-import {
-  createLogger,
-  createService,
-  defineService,
-  HttpServer,
-  inProcessBus,
-  type PrincipalState,
-  type Service,
-} from '../../src/index.js';
+import { createLogger, HttpServer, type PrincipalState } from '../../src/index.js';
+import { createService, defineService, inProcessBus, type Service } from '../../src/internal.js';
 
 const catalog: Catalog = {
   'thing.made': { type: 'thing.made', source: '/order', version: 1, data: z.object({}), upcasters: {}, consumers: ['order'] },

@@ -9,17 +9,16 @@ import pg from 'pg';
 import { pino } from 'pino';
 import { EntitySchema, type QueryRunner } from 'typeorm';
 import {
-  checkShop,
   type DatabaseSchema,
   defineTypeOrmService,
   type Environment,
   extendService,
-  openDatabase,
   type PrincipalState,
   readServices,
   type ServiceModule,
   type TypeOrmService,
 } from '../../src/index.js';
+import { checkShop, openDatabase } from '../../src/internal.js';
 import { bareService, failureOf, startHost, stopHosts } from '../support/host.js';
 
 const stopping = new AbortController().signal;

@@ -3,7 +3,8 @@ import { createEmptyDatabase, testServerUrl } from '@ordermill/testbed/eventing'
 import { expect } from 'chai';
 import pg from 'pg';
 import { pino } from 'pino';
-import { checkShop, claimShop, databaseNameOf, type Environment, openDatabase } from '../../src/index.js';
+import type { Environment } from '../../src/index.js';
+import { checkShop, claimShop, databaseNameOf, openDatabase } from '../../src/internal.js';
 import { failureOf } from '../support/host.js';
 
 const stopping = new AbortController().signal;

@@ -2,7 +2,7 @@ import { withChannel } from '@ordermill/testbed/eventing';
 import { eventually, type PrivateRabbitmq, skipWithoutRabbitmq, startRabbitmq } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { pino } from 'pino';
-import { VirtualHostGuard } from '../../src/index.js';
+import { VirtualHostGuard } from '../../src/internal.js';
 import { bareService, failureOf, startHost, stopHosts } from '../support/host.js';
 
 describe('Two shops on one virtual host', () => {

@@ -7,13 +7,13 @@ import Koa from 'koa';
 import { z } from 'zod';
 import {
   createLogger,
-  defineService,
   type PrincipalState,
   type ServiceModule,
   startServices,
   type StartServicesOptions,
   type TypeOrmService,
 } from '../../src/index.js';
+import { defineService } from '../../src/internal.js';
 
 /** A service of the shop that does nothing but what the test gives it. */
 export const bareService = (name: 'order' | 'payment', adapters: Partial<ReturnType<ServiceModule['adapters']>> = {}) =>

@@ -1,7 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { Arrivals, createEmptyDatabase, testServerUrl } from '@ordermill/testbed/eventing';
 import { failEachStatement, type StatementFault, until } from '@ordermill/testbed';
-import { createLogger, createService, defineTypeOrmService, inProcessBus, type Service } from '../../src/index.js';
+import { createLogger, defineTypeOrmService } from '../../src/index.js';
+import { createService, inProcessBus, type Service } from '../../src/internal.js';
 import { bareService } from './host.js';
 import { appendOrderEvent } from './orders.js';
 

@@ -1,6 +1,7 @@
 import Router from '@koa/router';
 import { z } from 'zod';
-import { defineService, runService } from '../../src/index.js';
+import { runService } from '../../src/index.js';
+import { defineService } from '../../src/internal.js';
 
 /** A service without a database. */
 await runService(

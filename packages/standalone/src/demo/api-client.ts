@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ExplainedError } from '@ordermill/service-kit';
+import { ExplainedError } from '@ordermill/service-kit/internal';
 
 const maxPauseMs = 250;
 const maxWaitMs = 120_000;

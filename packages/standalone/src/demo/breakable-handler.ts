@@ -1,6 +1,8 @@
-import { defineOperation, type EventType, servicePaths } from '@ordermill/contracts';
+import type { EventType } from '@ordermill/contracts';
+import { defineOperation, servicePaths } from '@ordermill/contracts/internal';
 import type { CloudEvent } from '@ordermill/eventing/event-sourcing';
-import { extendService, mount, type ServiceModule } from '@ordermill/service-kit';
+import { extendService, type ServiceModule } from '@ordermill/service-kit';
+import { mount } from '@ordermill/service-kit/internal';
 import { z } from 'zod';
 
 const maxRememberedOrders = 1_000;

@@ -1,4 +1,4 @@
-import { archiveService, serviceNames } from '@ordermill/contracts';
+import { archiveService, serviceNames } from '@ordermill/contracts/internal';
 import { dayMs } from '@ordermill/service-kit';
 import pg from 'pg';
 

@@ -1,6 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ExplainedError } from '@ordermill/service-kit';
+import { ExplainedError } from '@ordermill/service-kit/internal';
 import pg from 'pg';
 import { ignoring } from '../embedded-postgres/data-directory.js';
 

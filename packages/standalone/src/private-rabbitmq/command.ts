@@ -1,7 +1,7 @@
 // Chooses the program that runs the services of `--rabbitmq`.
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { ExplainedError } from '@ordermill/service-kit';
+import { ExplainedError } from '@ordermill/service-kit/internal';
 import type { Module } from '../own-services.js';
 import { runServicesUntil } from '../project/run-all-services.js';
 import { runOnRabbitmq } from './run-on-rabbitmq.js';

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
-import { type Environment, ExplainedError } from '@ordermill/service-kit';
+import type { Environment } from '@ordermill/service-kit';
+import { ExplainedError } from '@ordermill/service-kit/internal';
 
 /** These come before the PATH, because Debian's /usr/sbin/rabbitmq-server changes the user, and can run only the system's node. */
 const usualFolders = ['/usr/lib/rabbitmq/bin', '/usr/local/sbin', '/opt/homebrew/sbin'];

@@ -1,7 +1,7 @@
 import type { ChildProcess } from 'node:child_process';
 import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { ExplainedError } from '@ordermill/service-kit';
+import { ExplainedError } from '@ordermill/service-kit/internal';
 import { startEmbeddedPostgres } from '../embedded-postgres.js';
 import { lockDirectory } from '../embedded-postgres/data-directory.js';
 import { startTimeOf } from '../embedded-postgres/processes.js';

@@ -2,7 +2,8 @@
 import { spawn } from 'node:child_process';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { cleanEnvironment, ExplainedError, listenSettings, readEnvironment, unlessStopping } from '@ordermill/service-kit';
+import { readEnvironment } from '@ordermill/service-kit';
+import { cleanEnvironment, ExplainedError, listenSettings, unlessStopping } from '@ordermill/service-kit/internal';
 import { DemoFolder, virtualHost } from '../demo/folder.js';
 import { writeEnvFile } from '../processes/env-file.js';
 import { print } from '../processes/output.js';

@@ -3,7 +3,7 @@ import type { ChildProcess } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { ExplainedError } from '@ordermill/service-kit';
+import { ExplainedError } from '@ordermill/service-kit/internal';
 import { keepPort } from '../processes/ports.js';
 import { createNode } from './node.js';
 

@@ -1,4 +1,4 @@
-import { formatLogLine, isReadByDeveloper } from '@ordermill/service-kit';
+import { formatLogLine, isReadByDeveloper } from '@ordermill/service-kit/internal';
 
 /** Processes that start together on a busy machine can log the same warning many seconds apart. */
 const sharedWarningMs = 60_000;

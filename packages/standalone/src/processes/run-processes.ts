@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
-import { ExplainedError, unlessStopping } from '@ordermill/service-kit';
+import { ExplainedError, unlessStopping } from '@ordermill/service-kit/internal';
 import { DRAIN_MS } from './groups.js';
 import { createLineFormat, print } from './output.js';
 import { isTaken } from './ports.js';

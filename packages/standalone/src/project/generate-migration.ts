@@ -1,6 +1,6 @@
 import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { ExplainedError, runProcess } from '@ordermill/service-kit';
+import { ExplainedError, runProcess } from '@ordermill/service-kit/internal';
 import type { SchemaChanges } from './schema-changes.js';
 import type { ProjectOptions } from './settings.js';
 

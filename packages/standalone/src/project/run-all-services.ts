@@ -1,14 +1,8 @@
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import {
-  cleanEnvironment,
-  ExplainedError,
-  listenSettings,
-  quoteForShell,
-  readEnvironment,
-  runProcess,
-} from '@ordermill/service-kit';
+import { readEnvironment } from '@ordermill/service-kit';
+import { cleanEnvironment, ExplainedError, listenSettings, quoteForShell, runProcess } from '@ordermill/service-kit/internal';
 import { checkOwnServices } from '../own-services.js';
 import { writeEnvFile } from '../processes/env-file.js';
 import { print } from '../processes/output.js';

@@ -1,5 +1,6 @@
-import { serviceNames } from '@ordermill/contracts';
-import { createLogger, ExplainedError, runProcess, runService, serviceNamesSetting } from '@ordermill/service-kit';
+import { serviceNames } from '@ordermill/contracts/internal';
+import { createLogger, runService } from '@ordermill/service-kit';
+import { ExplainedError, runProcess, serviceNamesSetting } from '@ordermill/service-kit/internal';
 import { checkOwnServices, extraNamesOf, isCoreName, type Module } from '../own-services.js';
 import { loadCore } from './load-core.js';
 import { type ProjectOptions, useDefaults } from './settings.js';
@@ -39,7 +40,7 @@ const run = async (name: string, services: readonly Module[]): Promise<never> =>
   if (isCoreName(name)) return runService(await loadCore(name));
   if (name === 'webhook') return runService((await import('@ordermill/webhook')).webhookService);
   if (name === 'gateway') return (await import('@ordermill/gateway')).runGateway();
-  if (name === 'operations') return (await import('@ordermill/operations')).runConsole();
+  if (name === 'operations') return (await import('@ordermill/operations/internal')).runConsole();
 
   const usage = `Pass the name of a service: ${listPrograms(services).join(', ')}`;
   if (name !== '--help' && name !== '-h') throw new ExplainedError(usage);

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { gatewaySchema } from '@ordermill/gateway';
-import { cleanEnvironment, createLogger, openDatabase, sharesDatabase, type TypeOrmService } from '@ordermill/service-kit';
+import { createLogger, type TypeOrmService } from '@ordermill/service-kit';
+import { cleanEnvironment, openDatabase, sharesDatabase } from '@ordermill/service-kit/internal';
 import pg from 'pg';
 import type { Module } from '../own-services.js';
 import { chooseModules } from '../services.js';

@@ -1,4 +1,4 @@
-import type { Service } from '@ordermill/service-kit';
+import type { Service } from '@ordermill/service-kit/internal';
 
 interface FailureRow {
   readonly id: string;

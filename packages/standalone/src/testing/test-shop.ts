@@ -3,21 +3,17 @@ import type { EventData, EventType } from '@ordermill/contracts';
 import type { CloudEvent, EventBus } from '@ordermill/eventing/event-sourcing';
 import { gatewaySchema } from '@ordermill/gateway';
 import { Clock } from '@ordermill/kernel';
+import { createApp, createLogger, type EmbeddedServices, type Environment, readEnvironment } from '@ordermill/service-kit';
 import {
   checkEnvironment,
   cleanEnvironment,
-  createApp,
-  createLogger,
-  type EmbeddedServices,
-  type Environment,
   inProcessBus,
   logSettings,
   openDatabase,
-  readEnvironment,
   type Service,
   sharesDatabase,
   testShopPrefix,
-} from '@ordermill/service-kit';
+} from '@ordermill/service-kit/internal';
 import type { Module } from '../own-services.js';
 import { checkApproversAreHere, chooseModules, createServices } from '../services.js';
 import { acquireServer, nameTestDatabase } from '../temporary-databases.js';

@@ -1,8 +1,10 @@
 import type Router from '@koa/router';
 import { operations } from '@ordermill/contracts';
 import { createAccessControl, createGateway } from '@ordermill/gateway';
-import { databasesOn, InProcessBroker, Operations, operationsOptions } from '@ordermill/operations';
-import { createLogger, type Environment, inProcessBus } from '@ordermill/service-kit';
+import { databasesOn, Operations } from '@ordermill/operations';
+import { InProcessBroker, operationsOptions } from '@ordermill/operations/internal';
+import { createLogger, type Environment } from '@ordermill/service-kit';
+import { inProcessBus } from '@ordermill/service-kit/internal';
 import { layoutSettings } from '@ordermill/testbed';
 import { expect } from 'chai';
 import Koa from 'koa';

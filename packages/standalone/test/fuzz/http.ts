@@ -1,4 +1,4 @@
-import { serviceNames } from '@ordermill/contracts';
+import { serviceNames } from '@ordermill/contracts/internal';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { inspect } from 'node:util';

@@ -1,6 +1,7 @@
 import type { Migration } from '@ordermill/eventing/event-sourcing';
 import { createEmptyDatabase } from '@ordermill/testbed/eventing';
-import { createLogger, defineTypeOrmService, openDatabase } from '@ordermill/service-kit';
+import { createLogger, defineTypeOrmService } from '@ordermill/service-kit';
+import { openDatabase } from '@ordermill/service-kit/internal';
 import { expect } from 'chai';
 import pg from 'pg';
 import { EntitySchema, type EntitySchemaOptions, type QueryRunner } from 'typeorm';

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
-import { catalog, type EventPage, type ReplayResponse } from '@ordermill/contracts';
+import { catalog, type ReplayResponse } from '@ordermill/contracts';
+import type { EventPage } from '@ordermill/contracts/internal';
 import { isSharedLayout, until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import type pg from 'pg';

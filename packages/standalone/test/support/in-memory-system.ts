@@ -2,7 +2,8 @@ import type { Catalog, CloudEvent, EventBus, Handlers, PostgresUnitOfWork } from
 import { InMemoryStreams } from '@ordermill/testbed/eventing';
 import * as orders from '@ordermill/order-core';
 import * as payments from '@ordermill/payment-core';
-import { type Resolve, type ServiceModule, type Wiring, wireService } from '@ordermill/service-kit';
+import type { Resolve, ServiceModule, Wiring } from '@ordermill/service-kit';
+import { wireService } from '@ordermill/service-kit/internal';
 import * as vouchers from '@ordermill/voucher-core';
 
 interface Delivery {

@@ -1,5 +1,6 @@
 import { rm } from 'node:fs/promises';
-import { type ServiceName, serviceNames } from '@ordermill/contracts';
+import type { ServiceName } from '@ordermill/contracts';
+import { serviceNames } from '@ordermill/contracts/internal';
 import { defaultRetryPolicy, namesOf } from '@ordermill/eventing/event-sourcing';
 import { TcpProxy, testServerUrl } from '@ordermill/testbed/eventing';
 import {

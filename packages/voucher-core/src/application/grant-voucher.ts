@@ -1,4 +1,4 @@
-import { voucherCalls } from '@ordermill/contracts';
+import { voucherCalls } from '@ordermill/contracts/internal';
 import { type Clock, parseCall } from '@ordermill/kernel';
 import { decideGrant, type GrantedVoucher, idBelongsToOrder, parseValue, toGrantedVoucher } from '../domain/grant.js';
 import { parseTimeToLive } from '../domain/rule.js';

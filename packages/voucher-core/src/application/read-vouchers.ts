@@ -1,4 +1,5 @@
-import { type Page, type VoucherListQuery, voucherCalls } from '@ordermill/contracts';
+import type { Page, VoucherListQuery } from '@ordermill/contracts';
+import { voucherCalls } from '@ordermill/contracts/internal';
 import { DomainError, parseCall, requireCustomer } from '@ordermill/kernel';
 import type { Voucher } from '../domain/voucher.js';
 import type { VoucherQueries } from './ports/repositories.js';

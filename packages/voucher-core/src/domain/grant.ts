@@ -1,4 +1,4 @@
-import { maximumAmount } from '@ordermill/contracts';
+import { maximumAmount } from '@ordermill/contracts/internal';
 import { DomainError, formatMoney, invalidField, parseMoney } from '@ordermill/kernel';
 import { exists, type Voucher, type VoucherEvent, type VoucherState } from './voucher.js';
 

@@ -1,5 +1,6 @@
 import type { EventBus, PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
-import { extendService, readEnvironment, wireService, type Wiring } from '@ordermill/service-kit';
+import { extendService, readEnvironment, type Wiring } from '@ordermill/service-kit';
+import { wireService } from '@ordermill/service-kit/internal';
 import { expect } from 'chai';
 import { voucherModule, VoucherPolicy, VoucherPolicyTimeout, VoucherRule } from '../../src/index.js';
 

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
-import { paymentResponse, serviceNames } from '@ordermill/contracts';
+import { paymentResponse } from '@ordermill/contracts';
+import { serviceNames } from '@ordermill/contracts/internal';
 import { eventually, lastRelease, repository, unpackRelease } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { inherit, type Scenario, type ServerUrls } from './dumps.js';

@@ -1,4 +1,4 @@
-import { serviceNames } from '@ordermill/contracts';
+import { serviceNames } from '@ordermill/contracts/internal';
 import { defaultRetryPolicy, namesOf } from '@ordermill/eventing/event-sourcing';
 import { withChannel } from '@ordermill/testbed/eventing';
 import { type PrivateRabbitmq, skipWithoutRabbitmq, startRabbitmq, stopPrograms, stopTestPostgres } from '@ordermill/testbed';

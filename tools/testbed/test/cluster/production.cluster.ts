@@ -1,6 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { serviceNames } from '@ordermill/contracts';
+import { serviceNames } from '@ordermill/contracts/internal';
 import { expect } from 'chai';
 import { parseDocument } from 'yaml';
 import { succeeds } from '../../src/commands.js';

@@ -1,5 +1,5 @@
 import { createHash, randomBytes } from 'node:crypto';
-import { apiKeyPrefix } from '@ordermill/contracts';
+import { apiKeyPrefix } from '@ordermill/contracts/internal';
 import { expect } from 'chai';
 import { until } from '../../src/index.js';
 import { addressOf, patiently } from './kubectl.js';

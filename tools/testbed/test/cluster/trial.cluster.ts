@@ -1,4 +1,4 @@
-import { serviceNames } from '@ordermill/contracts';
+import { serviceNames } from '@ordermill/contracts/internal';
 import { expect } from 'chai';
 import { succeeds } from '../../src/commands.js';
 import { repository, ShellCommand, until } from '../../src/index.js';

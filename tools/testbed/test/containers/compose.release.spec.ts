@@ -1,4 +1,4 @@
-import { serviceNames } from '@ordermill/contracts';
+import { serviceNames } from '@ordermill/contracts/internal';
 import { expect } from 'chai';
 import { type DockerEngine, until } from '../../src/index.js';
 import { type Compose, docker, prepareCompose, startEngineOrSkip } from './compose.js';

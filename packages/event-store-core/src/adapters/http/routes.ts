@@ -1,7 +1,9 @@
-import { catalog, type EventBody, eventOperations, serviceNames } from '@ordermill/contracts';
+import { catalog, type EventBody } from '@ordermill/contracts';
+import { eventOperations, serviceNames } from '@ordermill/contracts/internal';
 import { ownerOf } from '@ordermill/eventing/event-sourcing';
 import { DomainError } from '@ordermill/kernel';
-import { mount, type Resolve } from '@ordermill/service-kit';
+import type { Resolve } from '@ordermill/service-kit';
+import { mount } from '@ordermill/service-kit/internal';
 import { AppendEvent } from '../../application/append-event.js';
 import { ManageReplays } from '../../application/manage-replays.js';
 import { EventArchive } from '../../application/ports/event-archive.js';

@@ -1,12 +1,6 @@
 import { randomUUID } from 'node:crypto';
-import {
-  type ArchivedEvent,
-  deriveErasureRules,
-  type EventEnvelope,
-  type EventListQuery,
-  type EventPage,
-  isPseudonym,
-} from '@ordermill/contracts';
+import type { EventEnvelope, EventListQuery } from '@ordermill/contracts';
+import { type ArchivedEvent, deriveErasureRules, type EventPage, isPseudonym } from '@ordermill/contracts/internal';
 import {
   currentTrace,
   dataSchemaOf,

@@ -1,4 +1,4 @@
-import type { ErasureSql, OperatedDatabase } from '@ordermill/service-kit';
+import type { ErasureSql, OperatedDatabase } from '@ordermill/service-kit/internal';
 
 /** The archived events of these orders, oldest first. */
 export const exportEvents = async (database: OperatedDatabase, orderIds: readonly string[]): Promise<readonly object[]> => {

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ArchivedEvent } from '@ordermill/contracts';
+import type { ArchivedEvent } from '@ordermill/contracts/internal';
 import type { EventBus } from '@ordermill/eventing/event-sourcing';
 import type { ServiceQueues } from '../../application/ports/replays.js';
 

@@ -1,4 +1,5 @@
-import type { ArchivedEvent, EventEnvelope, EventListQuery, EventPage } from '@ordermill/contracts';
+import type { EventEnvelope, EventListQuery } from '@ordermill/contracts';
+import type { ArchivedEvent, EventPage } from '@ordermill/contracts/internal';
 import type { ReplayRange } from '../../domain/replay.js';
 
 /** An event from another producer; the archive assigns its `sequence`. */

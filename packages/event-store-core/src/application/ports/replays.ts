@@ -1,4 +1,5 @@
-import type { ArchivedEvent, Page, ReplayListQuery } from '@ordermill/contracts';
+import type { Page, ReplayListQuery } from '@ordermill/contracts';
+import type { ArchivedEvent } from '@ordermill/contracts/internal';
 import type { Replay } from '../../domain/replay.js';
 
 /** A replay that one process runs until it releases the claim, or does not renew it with `advance` for 5 seconds. */

@@ -1,6 +1,7 @@
-import { dayIn, type OrderExportQuery, type OrderItem, orderNumberOf, type Page } from '@ordermill/contracts';
+import { type OrderExportQuery, type OrderItem, orderNumberOf, type Page } from '@ordermill/contracts';
+import { dayIn } from '@ordermill/contracts/internal';
 import { formatMoney, parseMoney } from '@ordermill/kernel';
-import type { Cell, Table } from '@ordermill/service-kit';
+import type { Cell, Table } from '@ordermill/service-kit/internal';
 import type { PaymentSummaries } from '../../application/ports/history.js';
 import type { OrderQueries } from '../../application/ports/repositories.js';
 import { holdReasonOf } from '../../domain/holds.js';

@@ -1,15 +1,13 @@
-import { backOfficeOperations, keyRoles, orderOperations, orderPolicyOperations, parcelOperations } from '@ordermill/contracts';
-import { invalidField } from '@ordermill/kernel';
 import {
-  hasRole,
-  isAdmin,
-  mount,
-  type OperationRequest,
-  ReplacedBindings,
-  requireAnyRole,
-  type Resolve,
-  sendTable,
-} from '@ordermill/service-kit';
+  backOfficeOperations,
+  keyRoles,
+  orderOperations,
+  orderPolicyOperations,
+  parcelOperations,
+} from '@ordermill/contracts/internal';
+import { invalidField } from '@ordermill/kernel';
+import { isAdmin, requireAnyRole, type Resolve } from '@ordermill/service-kit';
+import { hasRole, mount, type OperationRequest, ReplacedBindings, sendTable } from '@ordermill/service-kit/internal';
 import { CancelOrder } from '../../application/cancel-order.js';
 import { FulfilOrder } from '../../application/fulfil-order.js';
 import { ManageOrder } from '../../application/manage-order.js';

@@ -1,4 +1,4 @@
-import { approvalEventsOf } from '@ordermill/contracts';
+import { approvalEventsOf } from '@ordermill/contracts/internal';
 import type { Catalog, CloudEvent, Handlers } from '@ordermill/eventing/event-sourcing';
 import type { Resolve } from '@ordermill/service-kit';
 import { FollowApproval } from '../../application/follow-approval.js';

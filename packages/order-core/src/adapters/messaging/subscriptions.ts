@@ -1,5 +1,6 @@
 import type { CloudEvent, Handlers } from '@ordermill/eventing/event-sourcing';
-import type { Resolve, Subscriptions } from '@ordermill/service-kit';
+import type { Resolve } from '@ordermill/service-kit';
+import type { Subscriptions } from '@ordermill/service-kit/internal';
 import { FollowDispute } from '../../application/follow-dispute.js';
 import { FollowPayment } from '../../application/follow-payment.js';
 import { FollowVoucher } from '../../application/follow-voucher.js';

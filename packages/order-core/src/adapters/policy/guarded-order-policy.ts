@@ -1,7 +1,7 @@
 import { inspect } from 'node:util';
 import type { ShippingAddress } from '@ordermill/contracts';
 import { DomainError, isError, type Warnings } from '@ordermill/kernel';
-import { withDeadline } from '@ordermill/service-kit';
+import { withDeadline } from '@ordermill/service-kit/internal';
 import type { OrderPolicy, OrderToCheck, OrderToShip, PolicyCaller } from '../../application/ports/order-policy.js';
 
 const timeoutMs = 10_000;

@@ -1,4 +1,5 @@
-import { type HistoryEntry, longestHistory } from '@ordermill/contracts';
+import type { HistoryEntry } from '@ordermill/contracts';
+import { longestHistory } from '@ordermill/contracts/internal';
 import type { CloudEvent, PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
 import type { ApprovalAnswers, ReceivedEvent } from '../../application/ports/history.js';
 

@@ -1,4 +1,4 @@
-import type { OperatedDatabase } from '@ordermill/service-kit';
+import type { OperatedDatabase } from '@ordermill/service-kit/internal';
 import { milestoneAfter, milestoneTypes } from '../../domain/evolve.js';
 import type { Order } from '../../domain/order.js';
 

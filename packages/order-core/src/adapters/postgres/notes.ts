@@ -1,4 +1,5 @@
-import { type DomainEvent, type HistoryEntry, longestHistory, type OrderNote, personal } from '@ordermill/contracts';
+import type { DomainEvent, HistoryEntry, OrderNote } from '@ordermill/contracts';
+import { longestHistory, personal } from '@ordermill/contracts/internal';
 import { EventSourcedRepository, type PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
 import { z } from 'zod';
 import { Notes } from '../../application/ports/history.js';

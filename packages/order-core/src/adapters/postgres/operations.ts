@@ -1,5 +1,6 @@
-import { listMarkedFields, type OrderNote, type OrderResponse, orderResponse, uuidPattern } from '@ordermill/contracts';
-import type { ErasureSql, OperatedDatabase, PersonalData } from '@ordermill/service-kit';
+import { type OrderNote, type OrderResponse, orderResponse } from '@ordermill/contracts';
+import { listMarkedFields, uuidPattern } from '@ordermill/contracts/internal';
+import type { ErasureSql, OperatedDatabase, PersonalData } from '@ordermill/service-kit/internal';
 import { toResponse } from '../../application/response.js';
 import { pendingApprovalsOf } from '../../domain/holds.js';
 import { approvalHoldPrefix } from '../../domain/stored-holds.js';

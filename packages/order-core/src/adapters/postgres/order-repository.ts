@@ -1,4 +1,4 @@
-import { orderIdParam } from '@ordermill/contracts';
+import { orderIdParam } from '@ordermill/contracts/internal';
 import { EventSourcedRepository, type PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
 import { OrderRepository } from '../../application/ports/repositories.js';
 import { followUpsOf } from '../../domain/follow-ups.js';

@@ -1,4 +1,4 @@
-import type { OperatedDatabase } from '@ordermill/service-kit';
+import type { OperatedDatabase } from '@ordermill/service-kit/internal';
 import { PaymentSummaries } from '../../application/ports/history.js';
 import type { Order } from '../../domain/order.js';
 import { type PaymentEvent, type PaymentSummary, summarizedTypes, summarizePayment } from '../../domain/payment-summary.js';

@@ -1,4 +1,5 @@
-import { catalog, type HistoryEntry, longestHistory, toHistoryEntry } from '@ordermill/contracts';
+import { catalog, type HistoryEntry } from '@ordermill/contracts';
+import { longestHistory, toHistoryEntry } from '@ordermill/contracts/internal';
 import { type CloudEvent, type PostgresUnitOfWork, readEvents } from '@ordermill/eventing/event-sourcing';
 import { Timeline } from '../../application/ports/history.js';
 import { recordedCategories, recordedStreamOf } from './recorded-streams.js';

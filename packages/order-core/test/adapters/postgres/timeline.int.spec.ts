@@ -1,6 +1,6 @@
 import { type CloudEvent, dataSchemaOf, InProcessEventBus } from '@ordermill/eventing/event-sourcing';
 import { InMemoryDeadLetterStore, openTestDatabase } from '@ordermill/testbed/eventing';
-import { wireService } from '@ordermill/service-kit';
+import { wireService } from '@ordermill/service-kit/internal';
 import { expect } from 'chai';
 import { OrderRepository } from '../../../src/application/ports/repositories.js';
 import { ReadOrders } from '../../../src/application/read-orders.js';

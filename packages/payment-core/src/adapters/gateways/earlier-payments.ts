@@ -1,7 +1,7 @@
 // A shop without a list of providers stores its payments without a provider, so only its configuration says who took them.
 // The database remembers that owner, because a changed configuration would send their refunds to another provider.
 import type { Database } from '@ordermill/eventing/event-sourcing';
-import { ConfigurationError } from '@ordermill/service-kit';
+import { ConfigurationError } from '@ordermill/service-kit/internal';
 
 interface Owner {
   readonly name: string;

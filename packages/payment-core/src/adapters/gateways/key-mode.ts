@@ -1,6 +1,6 @@
 // An order does not say whether a test card or real money has paid it, so the database remembers which kind of key the shop uses.
 import type { Database } from '@ordermill/eventing/event-sourcing';
-import { ConfigurationError } from '@ordermill/service-kit';
+import { ConfigurationError } from '@ordermill/service-kit/internal';
 
 export const keyModes = ['test', 'live'] as const;
 export type KeyMode = (typeof keyModes)[number];

@@ -1,5 +1,5 @@
 import { DomainError } from '@ordermill/kernel';
-import { ConfigurationError } from '@ordermill/service-kit';
+import { ConfigurationError } from '@ordermill/service-kit/internal';
 import { z } from 'zod';
 import type { PaymentGateway } from '../../application/ports/payment-gateway.js';
 import type { PaymentProvider, PaymentProviders, ProviderDirectory } from '../../application/ports/providers.js';

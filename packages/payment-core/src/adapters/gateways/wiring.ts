@@ -1,6 +1,7 @@
 import { Database } from '@ordermill/eventing/event-sourcing';
 import { Clock, Warnings } from '@ordermill/kernel';
-import { type Background, ConfigurationError, type Resolve, type ServiceModule, type Wiring } from '@ordermill/service-kit';
+import type { Background, Resolve, ServiceModule, Wiring } from '@ordermill/service-kit';
+import { ConfigurationError } from '@ordermill/service-kit/internal';
 import { Stripe } from 'stripe';
 import { PaymentGateway } from '../../application/ports/payment-gateway.js';
 import { PaymentProviders, ProviderDirectory } from '../../application/ports/providers.js';

@@ -1,5 +1,5 @@
 import { type LedgerEntry, orderNumberOf, type PaymentTotalsQuery } from '@ordermill/contracts';
-import type { Table } from '@ordermill/service-kit';
+import type { Table } from '@ordermill/service-kit/internal';
 import type { BackOffice } from '../../application/ports/back-office.js';
 
 /** The ledger of a period as a file to download. */

@@ -1,16 +1,16 @@
+import type { PaymentResponse, Refund } from '@ordermill/contracts';
 import {
   checkoutOperations,
   paymentOperations,
   paymentPolicyOperations,
   paymentReportOperations,
-  type PaymentResponse,
-  type Refund,
   stoppedRefundOperations,
   surplusOperations,
   userIdPrefixes,
-} from '@ordermill/contracts';
+} from '@ordermill/contracts/internal';
 import { DomainError, invalidField } from '@ordermill/kernel';
-import { hasRole, HttpProblem, idempotentId, mount, requireAnyRole, type Resolve, sendTable } from '@ordermill/service-kit';
+import { HttpProblem, idempotentId, requireAnyRole, type Resolve } from '@ordermill/service-kit';
+import { hasRole, mount, sendTable } from '@ordermill/service-kit/internal';
 import { CloseCase } from '../../application/close-case.js';
 import { ConfirmPayment } from '../../application/collecting/confirm-payment.js';
 import { PayByCard } from '../../application/collecting/pay-by-card.js';

@@ -1,4 +1,5 @@
-import type { Resolve, Subscriptions } from '@ordermill/service-kit';
+import type { Resolve } from '@ordermill/service-kit';
+import type { Subscriptions } from '@ordermill/service-kit/internal';
 import { ChangeEmail } from '../../application/collecting/change-email.js';
 import { EndPayment } from '../../application/collecting/end-payment.js';
 import { RequestPayment } from '../../application/collecting/request-payment.js';

@@ -1,6 +1,6 @@
 // Replaces the references that people have typed with their hashes. This is not a part of the erasure's SQL, because PostgreSQL cannot
 // normalise a reference exactly as a repeated request does.
-import type { OperatedDatabase } from '@ordermill/service-kit';
+import type { OperatedDatabase } from '@ordermill/service-kit/internal';
 import { receiptPrefix } from '../../domain/collecting/receipts.js';
 import { anonymizeReference } from '../../domain/typed-references.js';
 

@@ -1,4 +1,5 @@
-import { notPersonal, paymentAttempt, personal } from '@ordermill/contracts';
+import { paymentAttempt } from '@ordermill/contracts';
+import { notPersonal, personal } from '@ordermill/contracts/internal';
 import { z } from 'zod';
 
 const code = notPersonal(z.string());

@@ -1,5 +1,6 @@
-import { endedDisputeCases, type PaymentCase, sentUnpaidCase, unbalancedCase, undecidedCase } from '@ordermill/contracts';
-import type { OperatedDatabase } from '@ordermill/service-kit';
+import type { PaymentCase } from '@ordermill/contracts';
+import { endedDisputeCases, sentUnpaidCase, unbalancedCase, undecidedCase } from '@ordermill/contracts/internal';
+import type { OperatedDatabase } from '@ordermill/service-kit/internal';
 
 /** What waits for an admin: the nearest deadline first, then the oldest. Answered disputes come last. */
 export const readOpenCases = async (database: OperatedDatabase): Promise<readonly PaymentCase[]> =>

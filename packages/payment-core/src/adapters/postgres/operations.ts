@@ -1,9 +1,9 @@
-import type { OperatedDatabase } from '@ordermill/service-kit';
+import type { OperatedDatabase } from '@ordermill/service-kit/internal';
 
 export { eraseTypedReferences } from './erase-references.js';
 export { failureCategory, internalEventData } from './internal-events.js';
 export { readOpenCases } from './open-cases.js';
-export { gatewayIdSql, paymentData, withRefundNotes } from './personal-data.js';
+export { paymentData, withRefundNotes } from './personal-data.js';
 
 /** Money that Stripe has received for an order that this shop does not have. */
 export interface UnknownPayment {

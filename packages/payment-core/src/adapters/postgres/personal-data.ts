@@ -1,5 +1,5 @@
 import type { Refund } from '@ordermill/contracts';
-import type { OperatedDatabase, PersonalData } from '@ordermill/service-kit';
+import type { OperatedDatabase, PersonalData } from '@ordermill/service-kit/internal';
 import { isOwnAnswer } from './erase-references.js';
 import { hasOpenCase } from './open-cases.js';
 

@@ -1,4 +1,5 @@
-import { confirmBody, orderIdParam, text } from '@ordermill/contracts';
+import { confirmBody } from '@ordermill/contracts';
+import { orderIdParam, text } from '@ordermill/contracts/internal';
 import { type Clock, formatMoney, parseInput } from '@ordermill/kernel';
 import type { Receipt } from '../../domain/collecting/receipts.js';
 import { decideCredit } from '../../domain/credit.js';

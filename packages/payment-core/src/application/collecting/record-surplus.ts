@@ -1,4 +1,4 @@
-import { maximumAmount } from '@ordermill/contracts';
+import { maximumAmount } from '@ordermill/contracts/internal';
 import { type Clock, invalidField } from '@ordermill/kernel';
 import { recordSurplus, withdrawSurplus } from '../../domain/collecting/surplus.js';
 import type { StoredPayment } from '../../domain/payment.js';

@@ -1,4 +1,5 @@
-import { checkoutBody, type CheckoutResponse, orderIdParam, text } from '@ordermill/contracts';
+import { checkoutBody, type CheckoutResponse } from '@ordermill/contracts';
+import { orderIdParam, text } from '@ordermill/contracts/internal';
 import { parseCall } from '@ordermill/kernel';
 import type { PayOnPage } from './pay-on-page.js';
 

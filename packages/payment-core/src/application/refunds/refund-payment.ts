@@ -1,4 +1,5 @@
-import { isPseudonym, orderIdParam, type Refund, refundBody, text } from '@ordermill/contracts';
+import { type Refund, refundBody } from '@ordermill/contracts';
+import { isPseudonym, orderIdParam, text } from '@ordermill/contracts/internal';
 import { type Clock, DomainError, formatMoney, invalidField, parseCall, parseMoney } from '@ordermill/kernel';
 import { decide } from '../../domain/decide.js';
 import { conflict, onlyProvider, type Payment, type StoredPayment, sumOf } from '../../domain/payment.js';

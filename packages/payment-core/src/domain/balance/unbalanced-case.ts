@@ -1,5 +1,6 @@
 // The case `unbalanced`: the part of a payment's difference that no admin has accepted.
-import { type PaymentCase, unbalancedCase } from '@ordermill/contracts';
+import type { PaymentCase } from '@ordermill/contracts';
+import { unbalancedCase } from '@ordermill/contracts/internal';
 import { formatMoney, invalidField, type Money } from '@ordermill/kernel';
 import type { EventMetadata, PaymentEvent } from '../events.js';
 import type { StoredPayment } from '../payment.js';

@@ -1,6 +1,7 @@
 // A slow payment, such as a direct debit, fails. The failure is a field of the event that ends the wait, because instances of 0.6.0
 // could not read a payment with a new type of event. It becomes a declined attempt.
-import { type EventOf, isPseudonym, type PaymentAttempt } from '@ordermill/contracts';
+import type { EventOf, PaymentAttempt } from '@ordermill/contracts';
+import { isPseudonym } from '@ordermill/contracts/internal';
 import type { EventMetadata, Failure, PaymentEvent } from '../events.js';
 import type { StoredPayment } from '../payment.js';
 

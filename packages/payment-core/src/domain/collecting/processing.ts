@@ -1,7 +1,7 @@
 // A customer has finished paying, but the money takes days, as with a direct debit. The page stays the payment's current one
 // meanwhile, so the order neither expires nor gets another page. The wait has no event type of its own, because instances of 0.5.0
 // could not read a payment that has one.
-import { isPseudonym } from '@ordermill/contracts';
+import { isPseudonym } from '@ordermill/contracts/internal';
 import type { EventMetadata, Failure, PaymentEvent } from '../events.js';
 import type { Checkout, LeftPage, StoredPage, StoredPayment } from '../payment.js';
 

@@ -1,6 +1,6 @@
 // An admin takes back a transfer or cash payment that was recorded by mistake. The order is confirmed by then and stays so, so its payment
 // waits for money without a deadline: an expiry would cancel an order whose goods may have left.
-import { sentUnpaidCase } from '@ordermill/contracts';
+import { sentUnpaidCase } from '@ordermill/contracts/internal';
 import { owedPartOf, totalOwedOf } from '../disputes/stored-disputes.js';
 import type { EventMetadata, PaymentEvent, PaymentEventOf } from '../events.js';
 import { after } from '../evolve.js';

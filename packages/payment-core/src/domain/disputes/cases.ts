@@ -1,4 +1,4 @@
-import { sentUnpaidCase, undecidedCase } from '@ordermill/contracts';
+import { sentUnpaidCase, undecidedCase } from '@ordermill/contracts/internal';
 import { DomainError } from '@ordermill/kernel';
 import { closeUndecidedCase } from '../collecting/processing.js';
 import { closeUnpaidCase } from '../collecting/withdrawal.js';

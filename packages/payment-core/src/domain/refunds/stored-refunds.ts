@@ -1,6 +1,7 @@
 // Translates between the refunds of the rules and the shape in which a payment stores and exports them. That shape has only three
 // statuses, and spreads the rest over `reason`, `failureReason`, `refusals`, `requestIds` and `manualSurpluses`.
-import { manualRefund, type Refund as StoredRefund } from '@ordermill/contracts';
+import type { Refund as StoredRefund } from '@ordermill/contracts';
+import { manualRefund } from '@ordermill/contracts/internal';
 import { DomainError } from '@ordermill/kernel';
 import type { PaymentEventOf } from '../events.js';
 import { hasChargeback, isSameCharge, onlyProvider, type StoredCapture, type StoredPayment } from '../payment.js';

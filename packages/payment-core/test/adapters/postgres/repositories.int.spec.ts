@@ -1,6 +1,6 @@
 import { PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
 import { openTestDatabase } from '@ordermill/testbed/eventing';
-import type { Service } from '@ordermill/service-kit';
+import type { Service } from '@ordermill/service-kit/internal';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { createSandbox } from 'sinon';

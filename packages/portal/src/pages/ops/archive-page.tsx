@@ -1,5 +1,5 @@
 import { Accordion, Button, Checkbox, Group, NativeSelect, Stack, Text } from '@mantine/core';
-import type { ArchivedEvent } from '@ordermill/contracts';
+import type { ArchivedEvent } from '@ordermill/contracts/internal';
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { consoleQuery, eventsQuery, replaysQuery, startReplay, stopReplay, useOpsAction } from '../../api/operations.js';

@@ -1,5 +1,5 @@
 import { Button } from '@mantine/core';
-import type { ExportFormat } from '@ordermill/contracts';
+import type { ExportFormat } from '@ordermill/contracts/internal';
 import type { ReactNode } from 'react';
 
 const formats = [

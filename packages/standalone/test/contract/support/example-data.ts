@@ -1,4 +1,5 @@
-import { exampleIds, type ReplayResponse, type RequestExample } from '@ordermill/contracts';
+import type { ReplayResponse, RequestExample } from '@ordermill/contracts';
+import { exampleIds } from '@ordermill/contracts/internal';
 import { until } from '@ordermill/testbed';
 import type { Client } from '../../support/client.js';
 import { withDatabase } from '../../support/histories.js';

@@ -1,5 +1,5 @@
 import { catalog, type EventType } from '@ordermill/contracts';
-import { topologyOf } from '@ordermill/service-kit';
+import { topologyOf } from '@ordermill/service-kit/internal';
 import type { Options } from 'amqplib';
 import fc from 'fast-check';
 import { mutatedBytes, mutatedFields, nested, oddText, oddValue } from './values.js';

@@ -1,4 +1,4 @@
-import { archiveService, serviceNames } from '@ordermill/contracts';
+import { archiveService, serviceNames } from '@ordermill/contracts/internal';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import type { ConsumeMessage } from 'amqplib';

@@ -1,4 +1,4 @@
-import { serviceNames } from '@ordermill/contracts';
+import { serviceNames } from '@ordermill/contracts/internal';
 import { defaultRetryPolicy, namesOf } from '@ordermill/eventing/event-sourcing';
 import type { TcpProxy } from '@ordermill/testbed/eventing';
 import { until } from '@ordermill/testbed';

@@ -1,4 +1,5 @@
-import type { Resolve, Subscriptions } from '@ordermill/service-kit';
+import type { Resolve } from '@ordermill/service-kit';
+import type { Subscriptions } from '@ordermill/service-kit/internal';
 import { FollowOrder } from '../../application/follow-order.js';
 import { IssueEarnedVoucher } from '../../application/issue-earned-voucher.js';
 

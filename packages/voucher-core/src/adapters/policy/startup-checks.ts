@@ -1,5 +1,6 @@
 import { DomainError } from '@ordermill/kernel';
-import { ExplainedError, ReplacedBindings, type Resolve } from '@ordermill/service-kit';
+import type { Resolve } from '@ordermill/service-kit';
+import { ExplainedError, ReplacedBindings } from '@ordermill/service-kit/internal';
 import { VoucherPolicy } from '../../application/ports/voucher-policy.js';
 import { parseRule, VoucherRule } from '../../domain/rule.js';
 

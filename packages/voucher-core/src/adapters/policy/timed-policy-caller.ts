@@ -1,6 +1,6 @@
 import { inspect } from 'node:util';
 import { DomainError, isError } from '@ordermill/kernel';
-import { checkTimeout, HandlerTimeout, withDeadline } from '@ordermill/service-kit';
+import { checkTimeout, HandlerTimeout, withDeadline } from '@ordermill/service-kit/internal';
 import type { PolicyCaller, SentOrder, VoucherPolicy, VoucherPolicyTimeout } from '../../application/ports/voucher-policy.js';
 import { parseRule, type VoucherRule } from '../../domain/rule.js';
 

@@ -1,4 +1,4 @@
-import { notPersonal } from '@ordermill/contracts';
+import { notPersonal } from '@ordermill/contracts/internal';
 import { z } from 'zod';
 
 const plainText = notPersonal(z.string());

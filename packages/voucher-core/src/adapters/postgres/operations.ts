@@ -1,4 +1,4 @@
-import type { PersonalData } from '@ordermill/service-kit';
+import type { PersonalData } from '@ordermill/service-kit/internal';
 
 export { internalEventData } from './internal-events.js';
 

@@ -1,11 +1,5 @@
-import {
-  type AllVouchersQuery,
-  cleanVoucherCode,
-  type Page,
-  pseudonymPattern,
-  voucherStatus,
-  type VoucherTotal,
-} from '@ordermill/contracts';
+import { type AllVouchersQuery, type Page, voucherStatus, type VoucherTotal } from '@ordermill/contracts';
+import { cleanVoucherCode, pseudonymPattern } from '@ordermill/contracts/internal';
 import { type Database, readPage } from '@ordermill/eventing/event-sourcing';
 import { currencyDecimals } from '@ordermill/kernel';
 import type { VoucherReports } from '../../application/ports/voucher-reports.js';

@@ -1,4 +1,4 @@
-import { cleanVoucherCode } from '@ordermill/contracts';
+import { cleanVoucherCode } from '@ordermill/contracts/internal';
 
 /**
  * Creates codes that are hard to guess and easy to read. By default a code has the form `XXXX-XXXX-XXXX`, with digits and capital letters.

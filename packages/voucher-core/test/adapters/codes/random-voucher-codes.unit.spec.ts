@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { voucherOperations } from '@ordermill/contracts';
+import { voucherOperations } from '@ordermill/contracts/internal';
 import { RandomVoucherCodes } from '../../../src/adapters/codes/random-voucher-codes.js';
 
 describe('RandomVoucherCodes', () => {

@@ -1,4 +1,5 @@
-import { type OrderStatus, orderStatusAfter } from '@ordermill/contracts';
+import type { OrderStatus } from '@ordermill/contracts';
+import { orderStatusAfter } from '@ordermill/contracts/internal';
 import { beginning, cursorAt, type Database, type LogCursor, type LogPlace } from '@ordermill/eventing/event-sourcing';
 import type { ChangePage, OrderChange } from '../../../application/ports/order-changes.js';
 import { recordedStreams } from '../recorded-streams.js';

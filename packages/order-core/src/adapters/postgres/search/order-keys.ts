@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { uuidRegex } from '@ordermill/contracts';
+import { uuidRegex } from '@ordermill/contracts/internal';
 import type { Database } from '@ordermill/eventing/event-sourcing';
 import { DomainError } from '@ordermill/kernel';
 import type { Background } from '@ordermill/service-kit';

@@ -1,4 +1,4 @@
-import { compactCode, orderNumberIn, uuidParam, withoutOrderLabel } from '@ordermill/contracts';
+import { compactCode, orderNumberIn, uuidParam, withoutOrderLabel } from '@ordermill/contracts/internal';
 import type { Order } from '../../../domain/order.js';
 
 export interface Searchable extends Pick<

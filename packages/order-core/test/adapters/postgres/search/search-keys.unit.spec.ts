@@ -1,4 +1,4 @@
-import { orderNumberIn } from '@ordermill/contracts';
+import { orderNumberIn } from '@ordermill/contracts/internal';
 import { expect } from 'chai';
 import { keysFor, searchKeysOf, unwrapped } from '../../../../src/adapters/postgres/search/search-keys.js';
 

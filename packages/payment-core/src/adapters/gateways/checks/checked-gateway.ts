@@ -1,4 +1,4 @@
-import { withDeadline } from '@ordermill/service-kit';
+import { withDeadline } from '@ordermill/service-kit/internal';
 import type { z } from 'zod';
 import {
   type GatewayCharge,

@@ -1,5 +1,5 @@
 import Router, { type RouterContext } from '@koa/router';
-import { simulatedPageOperations } from '@ordermill/contracts';
+import { simulatedPageOperations } from '@ordermill/contracts/internal';
 import { DomainError } from '@ordermill/kernel';
 import { type PrincipalState, readBytes, type Resolve } from '@ordermill/service-kit';
 import { PaymentGateway } from '../../../application/ports/payment-gateway.js';

@@ -1,4 +1,4 @@
-import { simulatedPageOperations } from '@ordermill/contracts';
+import { simulatedPageOperations } from '@ordermill/contracts/internal';
 import type { Database } from '@ordermill/eventing/event-sourcing';
 import type { Clock } from '@ordermill/kernel';
 import type { GatewayCheckout, PaymentPages } from '../../../application/ports/payment-gateway.js';

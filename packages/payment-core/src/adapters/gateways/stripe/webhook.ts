@@ -1,5 +1,5 @@
 import Router from '@koa/router';
-import { stripeOperations } from '@ordermill/contracts';
+import { stripeOperations } from '@ordermill/contracts/internal';
 import { Database } from '@ordermill/eventing/event-sourcing';
 import { Clock, DomainError } from '@ordermill/kernel';
 import { HttpProblem, parseInput, type PrincipalState, readBytes, type Resolve } from '@ordermill/service-kit';

@@ -1,4 +1,5 @@
-import { dayIn, type LedgerEntry, type LedgerQuery, type Page } from '@ordermill/contracts';
+import type { LedgerEntry, LedgerQuery, Page } from '@ordermill/contracts';
+import { dayIn } from '@ordermill/contracts/internal';
 import type { Database } from '@ordermill/eventing/event-sourcing';
 import { invalidField } from '@ordermill/kernel';
 import type { ProviderDirectory } from '../../../application/ports/providers.js';

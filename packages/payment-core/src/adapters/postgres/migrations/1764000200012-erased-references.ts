@@ -1,4 +1,4 @@
-import { pseudonymPattern } from '@ordermill/contracts';
+import { pseudonymPattern } from '@ordermill/contracts/internal';
 import type { MigrationInterface, QueryRunner } from 'typeorm';
 import { eraseTypedReferences } from '../erase-references.js';
 
