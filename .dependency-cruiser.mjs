@@ -248,8 +248,8 @@ const hygiene = [
   {
     name: 'production-does-not-import-tests',
     comment: 'Production code may not import specs or test tools.',
-    from: { path: `${anyWorkspace}[^/]+/src/`, pathNot: [`${anyWorkspace}[^/]+/src/testing/`, '^tools/(?:chaos|bench)/'] },
-    to: { path: [`${anyWorkspace}[^/]+/test/`, `${anyWorkspace}[^/]+/src/testing/`] },
+    from: { path: `${anyWorkspace}([^/]+)/src/`, pathNot: [`${anyWorkspace}[^/]+/src/testing/`, '^tools/(?:chaos|bench)/'] },
+    to: { path: [`${anyWorkspace}[^/]+/test/`, `${anyWorkspace}[^/]+/src/testing/`, '^tools/(?!$1/)testbed/'] },
   },
   {
     name: 'production-does-not-import-dev-dependencies',

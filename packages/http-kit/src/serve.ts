@@ -103,7 +103,7 @@ const untilStarted = async (starting: Promise<void>, stopping: AbortSignal): Pro
  * Answers while a process waits for its database and broker: live, not ready, and 503 for other requests. Without metrics, Prometheus reports the
  * process as down.
  */
-export const startingListener = (log: Logger): RequestListener =>
+const startingListener = (log: Logger): RequestListener =>
   createApp({
     service: String(log.bindings()['service'] ?? 'ordermill'),
     log,

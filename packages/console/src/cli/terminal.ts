@@ -38,11 +38,6 @@ export const printResult = (
 
 export const warn = ({ stderr }: Pick<Terminal, 'stderr'>, message: string): void => void stderr.write(`ordermill: ${message}\n`);
 
-/** Warns that a result lacks the data of some services. */
-export const warnUnavailable = (terminal: Pick<Terminal, 'stderr'>, services: readonly string[]): void => {
-  if (services.length > 0) warn(terminal, `No answer from ${services.join(', ')}: the result is incomplete.`);
-};
-
 interface UnreadServices {
   readonly unavailable: readonly string[];
   readonly reasons?: readonly string[] | undefined;

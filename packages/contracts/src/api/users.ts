@@ -28,8 +28,6 @@ export const userErasure = z.object({
     .meta({ description: 'Granted vouchers that had the id of the user. Absent if there were none.' }),
 });
 
-export { isPseudonym, pseudonymPattern } from './fields.js';
-
 export type UserExport = z.infer<typeof userExport>;
 
 const common = {

@@ -12,7 +12,7 @@ export * from './console/sagas.js';
 export * from './console/status.js';
 export * from './console/system.js';
 export * from './fields.js';
-export { type EventEnvelope, type HistoryEntry, historyEntry, longestHistory, toHistoryEntry } from './history.js';
+export { type EventEnvelope, type HistoryEntry, longestHistory, toHistoryEntry } from './history.js';
 export * from './operation.js';
 export * from './order.js';
 export * from './problems.js';

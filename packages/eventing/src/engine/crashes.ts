@@ -52,7 +52,7 @@ export class Crashes {
 const maxUndeleted = 100;
 
 /** The key of an event's count while it runs among others. It includes the id, because in a custom format events can have equal bodies. */
-export const crashKeyOf = (eventId: string, body: Uint8Array): Uint8Array => Buffer.concat([Buffer.from(eventId), body]);
+const crashKeyOf = (eventId: string, body: Uint8Array): Uint8Array => Buffer.concat([Buffer.from(eventId), body]);
 
 /** The key of its count while it runs alone. */
 const aloneKeyOf = (eventId: string, body: Uint8Array): Uint8Array =>

@@ -1,6 +1,5 @@
 import { EventEmitter, once } from 'node:events';
 import { type CloudEvent, DeadLetterStore, type Failure, Inbox } from '@ordermill/eventing/event-sourcing';
-import { groupBy } from '@ordermill/eventing/internal';
 
 /** A list that a test can wait for. */
 export class Arrivals<Item> {
@@ -42,7 +41,9 @@ export class InMemoryInbox extends Inbox {
     handle: (event: CloudEvent) => Promise<unknown>,
   ): Promise<readonly CloudEvent[]> {
     const remaining = new Set(events);
-    const runs = [...groupBy(events, ({ subject }) => subject).values()].map(async (ofOneSubject) => {
+    const bySubject = new Map(events.map(({ subject }): [string, CloudEvent[]] => [subject, []]));
+    for (const event of events) bySubject.get(event.subject)?.push(event);
+    const runs = [...bySubject.values()].map(async (ofOneSubject) => {
       for (const event of ofOneSubject) {
         if (!this.known.has(keyOf(event))) {
           await handle(event);
