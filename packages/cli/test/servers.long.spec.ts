@@ -116,7 +116,8 @@ describe('The commands beside a production shop without DATABASE_URL', () => {
       ]);
       const waiting = `select from pg_stat_activity where wait_event_type = 'Lock' and application_name = 'waiter'`;
       const observer = new pg.Pool({ connectionString: serverUrl });
-      await until(async () => (await observer.query(waiting)).rowCount !== 0).finally(() => observer.end());
+      await until(async () => (await observer.query(waiting)).rowCount !== 0);
+      await observer.end();
       started.child.kill('SIGINT');
       expect(await started.exited, started.stderr()).to.equal(130);
     } finally {
