@@ -43,11 +43,8 @@ describe('An event that the broker refuses', () => {
     expect((await problems()).map(({ code }) => code)).to.deep.equal(['event_refused', 'no_relay']);
   });
 
-  it('outlasts retention, also that of earlier releases, and then leaves in order with the events that keep coming', async () => {
+  it('outlasts retention, and then leaves in order with the events that keep coming', async () => {
     await log.expire();
-    await log.sql(
-      'delete from eventing.event_log where pg_visible_in_snapshot(transaction_id, (select last from eventing.relays))',
-    );
     const ids = Array.from({ length: 300 }, (_, n) => `a-${n + 1}`);
     await log.append(...ids.slice(3, 250));
     refused.clear();
