@@ -518,7 +518,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   async idle(): Promise<void> {
     const running = await this.lifecycle.running;
     if (!running) throw new Error('Call start() before idle()');
-    await unlessTimersAreFake('idle', running.runtime.idle());
+    await unlessTimersAreFake('idle', running.runtime.pendingWork.idle());
   }
 
   /**

@@ -123,7 +123,7 @@ export class Lifecycle<Tx> {
       withDeadline(new MissingConsumers(log, namespace).problems(), missingConsumersTimeoutMs, () => []).catch(() => []);
     const [{ relay, paused = [], problems }, own] = await Promise.all([
       readStoredStatus(log, policyOf(options)),
-      runtime?.findProblems() ?? missing(),
+      runtime?.monitor.findProblems() ?? missing(),
     ]);
     const { pending = 0, lagSeconds = 0 } = relay ?? {};
     const all = [...own, ...problems];

@@ -194,8 +194,8 @@ const checkNoneOutside = async (group: readonly Member[]): Promise<void> => {
 /** `nextMs` is the time until work is due. The instances of a consumer share its rate limit, so if one of them must wait, all do. */
 const readNextDueOf = async (group: readonly Member[], looksForOpenWork = false) => {
   // Open work is read first, because work that falls due between the two reads must show in `nextMs`.
-  const open = looksForOpenWork ? await Promise.all(group.map(({ runtime }) => runtime.hasOpenWork())) : [];
-  const states = await Promise.all(group.map(({ runtime }) => runtime.lookAhead()));
+  const open = looksForOpenWork ? await Promise.all(group.map(({ runtime }) => runtime.pendingWork.hasOpenWork())) : [];
+  const states = await Promise.all(group.map(({ runtime }) => runtime.pendingWork.lookAhead()));
   const consumers = groupBy(
     states.flatMap((state) => state.consumers),
     ({ consumer }) => consumer,
@@ -206,7 +206,8 @@ const readNextDueOf = async (group: readonly Member[], looksForOpenWork = false)
   });
   const nextMs = Math.min(...waits);
   const isIdle = nextMs > 0 && states.every(({ isPublishing }) => !isPublishing);
-  return { isIdle, nextMs, hasOpenWork: open.includes(true), revision: group.map(({ runtime }) => runtime.revision).join() };
+  const revision = group.map(({ runtime }) => runtime.pendingWork.revision).join();
+  return { isIdle, nextMs, hasOpenWork: open.includes(true), revision };
 };
 
 /**

@@ -6,7 +6,7 @@ import { withDeadline } from '../core/background.js';
 import { type Queryable, withDeadlines } from '../core/database-client.js';
 import type { CloudEvent } from '../core/event.js';
 import { addGauges, counterOf, exportMetrics, type Reading } from '../core/metrics.js';
-import { type EventBus, type Failed, isConnected, type Problem, type RetryPolicy } from '../core/ports.js';
+import { type EventBus, type Failed, isConnected, type RetryPolicy } from '../core/ports.js';
 import type { LogPage, ServiceLog, Written } from '../outbox/log.js';
 import { Relay } from '../outbox/relay.js';
 import { type Expiry, Retention } from '../outbox/retention.js';
@@ -64,6 +64,8 @@ export interface RuntimeOptions extends Pick<RuntimeContext, 'log' | 'namespace'
 export class Runtime {
   readonly relay: Relay;
   readonly loop: ClaimLoop;
+  readonly monitor: Monitor;
+  readonly pendingWork: PendingWork;
   /** Every table in which work of this service can wait. */
   readonly queueTables: readonly QueueTable[];
   readonly parts: readonly Part[];
@@ -75,9 +77,7 @@ export class Runtime {
   private readonly consumers: readonly RunningConsumer[];
   private readonly timers: Timers | undefined;
   private readonly presence: Presence;
-  private readonly monitor: Monitor;
   private readonly reporter: ProblemReporter;
-  private readonly pendingWork: PendingWork;
   private readonly unrouted: Reading;
   private isRunning = false;
   private removeGauges: (() => void) | undefined;
@@ -118,10 +118,6 @@ export class Runtime {
 
   get database(): Queryable {
     return this.options.log.database;
-  }
-
-  get revision(): number {
-    return this.pendingWork.revision;
   }
 
   /** Whether events can arrive. */
@@ -187,26 +183,6 @@ export class Runtime {
   countUnrouted(): void {
     this.unrouted.value += 1;
     this.sampler.count(this.options.log.service, 'unrouted');
-  }
-
-  problems(): readonly Problem[] {
-    return this.monitor.problems();
-  }
-
-  findProblems(): Promise<readonly Problem[]> {
-    return this.monitor.findProblems();
-  }
-
-  idle(): Promise<void> {
-    return this.pendingWork.idle();
-  }
-
-  lookAhead(): ReturnType<PendingWork['lookAhead']> {
-    return this.pendingWork.lookAhead();
-  }
-
-  hasOpenWork(): Promise<boolean> {
-    return this.pendingWork.hasOpenWork();
   }
 
   /** Called when the relay has filled these consumers' tables. Other instances need a wake-up too, because they may have free slots. */

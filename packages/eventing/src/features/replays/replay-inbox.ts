@@ -22,7 +22,7 @@ export const readInboxMemory = async (database: Queryable, consumer: string, ret
   const [row] = await database.query<{ until: string | null; complete: boolean }>({
     text: `select round(extract(epoch from greatest(noted.until, earlier.until)) * 1000)::text as until,
              noted.until is not null or (
-               earlier.until is null and exists (select from eventing.schema_versions where version = 6)
+               earlier.until is null
                and (exists (select from eventing.consumers where consumer = $1::text)
                  or exists (select from eventing.queues where consumer = $1::text))) as complete
            from (select) one
