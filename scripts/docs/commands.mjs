@@ -17,7 +17,7 @@ export const updateCommands = (page) => {
 };
 
 /** The descriptions of the other groups of commands only repeat those of their subcommands. */
-const describedGroups = ['events', 'projections', 'topology'];
+const describedGroups = new Set(['events', 'projections', 'topology']);
 
 /** @type {(command: Command, parents: string[]) => string[]} */
 const sectionsOf = (command, parents) => {
@@ -28,7 +28,7 @@ const sectionsOf = (command, parents) => {
   });
   return [
     `${'#'.repeat(2 + names.length)} ${code([...names, ...args].join(' '))}`,
-    command.commands.length === 0 || describedGroups.includes(command.name()) ? command.description() : '',
+    command.commands.length === 0 || describedGroups.has(command.name()) ? command.description() : '',
     parametersOf(command),
     ...command.commands.flatMap((child) => sectionsOf(child, names)),
   ];

@@ -167,10 +167,10 @@ export const stopTimeoutOf = (options: unknown): number => {
 };
 
 /** Throws InvalidValue for a bad or unknown option of `pause`. */
-export const checkPause = (options: unknown): void => void onlyFields({ forMs: wholeNumber(0, 36_500 * dayMs) })('', options);
+export const checkPause = (options: unknown): void => onlyFields({ forMs: wholeNumber(0, 36_500 * dayMs) })('', options);
 
 /** Throws InvalidValue for a bad argument of `advance`. */
-export const checkAdvance = (ms: unknown): void => void wholeNumber(0, 36_500 * dayMs)('ms', ms);
+export const checkAdvance = (ms: unknown): void => wholeNumber(0, 36_500 * dayMs)('ms', ms);
 
 type BrokerOption = Pick<EventingOptions<unknown, undefined>, 'broker'>;
 
