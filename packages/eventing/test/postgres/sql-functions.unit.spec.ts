@@ -12,6 +12,7 @@ const functionHashes: Readonly<Record<number, string>> = {
   10: '2d6b65e9f979d998',
   11: '2d6b65e9f979d998',
   12: '1922a7cbf446e5d7',
+  13: 'f1e144ab43e9604c',
 };
 
 describe('The database functions', () => {

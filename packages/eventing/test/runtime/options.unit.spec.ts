@@ -25,6 +25,9 @@ describe('Options', () => {
     { tls: {} },
     { maxTransactions: 1.5 },
     { encode: 'json' },
+    { events: 5 },
+    { events: { 'a.b': {} } },
+    { migrate: 'false' },
     { reportUnrouted: 'no' },
     { retention: { inboxMs: 0 } },
     { subscribers: { mail: 'a.*' } },
@@ -56,14 +59,6 @@ describe('Options', () => {
     create({ namespac: 'acme', onError: (error: unknown) => errors.add(error) });
     expect(String(await errors.count(1))).to.include('namespac: is not an option');
   });
-
-  for (const options of [{ events: 5 }, { events: { 'a.b': {} } }, { migrate: 'false' }])
-    it(`that earlier releases accept are reported by name: ${inspect(options)}`, async () => {
-      const errors = new Arrivals<unknown>();
-      create({ ...options, onError: (error: unknown) => errors.add(error) });
-      const [error] = await errors.count(1);
-      expect(error).to.be.instanceOf(InvalidValue).and.have.property('message').that.matches(naming(options));
-    });
 
   it('allow no consumer whose queue another one has', () => {
     const eventing = create();

@@ -1,5 +1,5 @@
 import { deepStrictEqual } from 'node:assert/strict';
-import { isDeepStrictEqual } from 'node:util';
+import { isDeepStrictEqual, types } from 'node:util';
 import type { DomainEvent } from '@ordermill/eventing/event-sourcing';
 
 export interface Decider<State, Command, Event> {
@@ -36,7 +36,7 @@ export const given = <State, Command, Event>(
 /** Under Jest, `structuredClone` returns values with the prototypes of another realm, which never equal a literal. */
 const copyToThisRealm = (value: unknown): unknown => {
   if (Array.isArray(value)) return Array.from(value, copyToThisRealm);
-  if (value instanceof Date) return new Date(value);
+  if (types.isDate(value)) return new Date(value);
   if (typeof value !== 'object' || value === null || Reflect.getPrototypeOf(value)?.constructor.name !== 'Object') return value;
   return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, copyToThisRealm(inner)]));
 };
