@@ -1,9 +1,8 @@
 // The calls that send, deliver, cancel and take back the goods of an order. They are for staff.
 import type { LineQuantity, OrderResponse, Page, Shipment } from '@ordermill/contracts';
 import { infiniteQueryOptions, type QueryClient, useMutation, useQueryClient } from '@tanstack/react-query';
-import { useState } from 'react';
 import { orderKey, orderPath, ordersKey, reload } from './orders.js';
-import { ApiProblem, IdempotentAction, request, withQuery } from './request.js';
+import { ApiProblem, request, useIdempotentPost, withQuery } from './request.js';
 
 /** Partly sent orders that are not on hold, oldest first. */
 export const partlySentQuery = infiniteQueryOptions({
@@ -51,13 +50,10 @@ export const deliverSent = async (client: QueryClient, { id, fulfilment, parcels
 /** A step of a form. It happens once even if its answer is lost, and it does not act on an order that the user has not seen. */
 const useStep = <Body>({ id, version: ifVersion }: Seen, step: string) => {
   const client = useQueryClient();
-  const [action] = useState(() => new IdempotentAction());
-  const send = (body: Body, idempotencyKey: string): Promise<OrderResponse> =>
-    request<OrderResponse>(`${orderPath(id)}/${step}`, { method: 'POST', body, idempotencyKey, ifVersion }).catch(
-      explainingChange('The order has changed since you opened this form. Close it, check the order, and try again.'),
-    );
+  const post = useIdempotentPost<Body, OrderResponse>(`${orderPath(id)}/${step}`, { ifVersion });
+  const explain = explainingChange('The order has changed since you opened this form. Close it, check the order, and try again.');
   return useMutation({
-    mutationFn: (body: Body) => action.run(body, (key) => send(body, key)),
+    mutationFn: (body: Body) => post(body).catch(explain),
     onSuccess: (order) => client.setQueryData(orderKey(id), order),
     onSettled: () => reload(client, id),
   });

@@ -1,3 +1,5 @@
+import type { ReplayResponse } from '@ordermill/contracts';
+import type { EventPage } from '@ordermill/contracts/internal';
 import type {
   AcceptLossBody,
   ActivityResponse,
@@ -25,7 +27,6 @@ import type {
   RedriveOneBody,
   RefusedEventResponse,
   RelayResponse,
-  ReplayResponse,
   RetryResponse,
   SagaCount,
   SagaResponse,
@@ -34,8 +35,7 @@ import type {
   StatusResponse,
   TimerResponse,
   TimerTotals,
-} from '@ordermill/contracts';
-import type { EventPage } from '@ordermill/contracts/internal';
+} from '@ordermill/contracts/library';
 import { keepPreviousData, queryOptions, useMutation, useQueryClient } from '@tanstack/react-query';
 import { isNotFound, queryOf, request, withQuery } from './request.js';
 

@@ -9,8 +9,7 @@ import type {
   VoucherStatus,
 } from '@ordermill/contracts';
 import { type QueryClient, queryOptions, useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
-import { useState } from 'react';
-import { IdempotentAction, isNotFound, queryOf, request, withQuery } from './request.js';
+import { isNotFound, queryOf, request, useIdempotentPost, withQuery } from './request.js';
 import { useUser } from './session.js';
 
 export interface OrderFilter {
@@ -68,14 +67,10 @@ export const redeemableQuery = queryOf<Page<VoucherResponse>>(
   '/api/vouchers?status=issued&limit=100',
 );
 
-export const placeOrder = (body: OrderDraft, idempotencyKey: string): Promise<OrderResponse> =>
-  request('/api/orders', { method: 'POST', body, idempotencyKey });
-
 export const usePlaceOrder = () => {
   const client = useQueryClient();
-  const [action] = useState(() => new IdempotentAction());
   return useMutation({
-    mutationFn: (body: OrderDraft) => action.run(body, (key) => placeOrder(body, key)),
+    mutationFn: useIdempotentPost<OrderDraft, OrderResponse>('/api/orders'),
     onSuccess: (order) => {
       client.setQueryData(orderKey(order.id), order);
       // A repeated request gets its first answer, and the order may have changed since.

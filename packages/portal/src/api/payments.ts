@@ -1,18 +1,15 @@
 import type { CheckoutResponse, PaymentProviderList, PaymentResponse } from '@ordermill/contracts';
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
-import { useState } from 'react';
 import { type CardDetails, reload } from './orders.js';
-import { IdempotentAction, isNotFound, queryOf, request } from './request.js';
+import { isNotFound, queryOf, useIdempotentPost } from './request.js';
 
 export const paymentPath = (...segments: readonly string[]): string =>
   `/api/payments/${segments.map(encodeURIComponent).join('/')}`;
 
 export const usePaymentAction = <Body, Answer>(orderId: string, path: string) => {
   const client = useQueryClient();
-  const [action] = useState(() => new IdempotentAction());
   return useMutation({
-    mutationFn: (body: Body) =>
-      action.run(body, (idempotencyKey) => request<Answer>(path, { method: 'POST', body, idempotencyKey })),
+    mutationFn: useIdempotentPost<Body, Answer>(path),
     // The payment of a new order can be late.
     retry: (count, error) => isNotFound(error) && error.code === 'payment_not_found' && count < 4,
     // The cache would otherwise keep the request, including the card number.

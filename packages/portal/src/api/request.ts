@@ -1,5 +1,6 @@
 import type { Problem } from '@ordermill/contracts';
 import { queryOptions } from '@tanstack/react-query';
+import { useState } from 'react';
 
 /** The server refused the request. */
 export class ApiProblem extends Error {
@@ -81,6 +82,18 @@ export const queryOf = <Body>(queryKey: readonly unknown[], path: string) =>
 export const withQuery = (path: string, parameters: Readonly<Record<string, string | undefined>>): string => {
   const given = Object.entries(parameters).filter((entry): entry is [string, string] => Boolean(entry[1]));
   return given.length === 0 ? path : `${path}?${new URLSearchParams(given).toString()}`;
+};
+
+type Post<Body, Answer> = (body: Body) => Promise<Answer>;
+
+/** Returns a function that posts a body, and that the user can repeat after a lost answer without repeating its effect. */
+export const useIdempotentPost = <Body, Answer>(
+  path: string,
+  options?: Pick<RequestOptions, 'ifVersion'>,
+): Post<Body, Answer> => {
+  const [action] = useState(() => new IdempotentAction());
+  return (body) =>
+    action.run(body, (idempotencyKey) => request<Answer>(path, { ...options, method: 'POST', body, idempotencyKey }));
 };
 
 /**

@@ -12,10 +12,9 @@ import type {
   VoucherTotal,
 } from '@ordermill/contracts';
 import { keepPreviousData, queryOptions, useMutation, useQueryClient } from '@tanstack/react-query';
-import { useState } from 'react';
 import { orderPath, ordersKey, reload, useChangeOrder, vouchersKey } from './orders.js';
 import { paymentPath, usePaymentAction } from './payments.js';
-import { IdempotentAction, queryOf, request, withQuery } from './request.js';
+import { queryOf, request, useIdempotentPost, withQuery } from './request.js';
 
 type Parameters = Readonly<Record<string, string | undefined>>;
 
@@ -67,10 +66,8 @@ const expectEntriesWith = <Body extends { readonly data: readonly object[] }>(fi
 
 const useVoucherAction = <Body>(path: string) => {
   const client = useQueryClient();
-  const [action] = useState(() => new IdempotentAction());
   return useMutation({
-    mutationFn: (body: Body) =>
-      action.run(body, (idempotencyKey) => request<GrantedVoucherResponse>(path, { method: 'POST', body, idempotencyKey })),
+    mutationFn: useIdempotentPost<Body, GrantedVoucherResponse>(path),
     onSettled: () => {
       const keys = [[...ordersKey, '/api/vouchers/all'], [...ordersKey, '/api/vouchers'], vouchersKey];
       return Promise.all(keys.map((queryKey) => client.invalidateQueries({ queryKey })));
@@ -92,10 +89,8 @@ export const useDeliverOrder = (id: string, parcel?: number) =>
 /** A step that must not happen twice if its answer is lost. */
 const useOrderAction = <Body, Answer = OrderResponse>(id: string, step: string) => {
   const client = useQueryClient();
-  const [action] = useState(() => new IdempotentAction());
   return useMutation({
-    mutationFn: (body: Body) =>
-      action.run(body, (idempotencyKey) => request<Answer>(`${orderPath(id)}/${step}`, { method: 'POST', body, idempotencyKey })),
+    mutationFn: useIdempotentPost<Body, Answer>(`${orderPath(id)}/${step}`),
     onSettled: () => reload(client, id),
   });
 };

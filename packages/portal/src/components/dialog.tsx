@@ -120,7 +120,7 @@ export const Confirm = ({
   </Stack>
 );
 
-interface ConfirmDialogProps extends ConfirmProps {
+export interface ConfirmDialogProps extends ConfirmProps {
   readonly opened?: boolean;
   readonly title: string;
   readonly size?: 'md' | 'lg';

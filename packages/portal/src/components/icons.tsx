@@ -1,3 +1,4 @@
+import { ActionIcon, type ElementProps } from '@mantine/core';
 import { Group } from '@mantine/core';
 
 // Most are outlines of Lucide, https://lucide.dev, ISC licence.
@@ -59,4 +60,11 @@ export const Logo = ({ name }: { readonly name: string }) => (
       {name}
     </span>
   </Group>
+);
+
+/** Removes a row of a form. It lines up with the row's fields, below their labels. */
+export const RemoveButton = (props: Pick<ElementProps<'button'>, 'aria-label' | 'onClick'> & { readonly disabled?: boolean }) => (
+  <ActionIcon variant="subtle" color="gray" size={36} mt={24} {...props}>
+    <Icon name="trash" />
+  </ActionIcon>
 );

@@ -1,6 +1,7 @@
-import { Badge as MantineBadge, Text } from '@mantine/core';
+import { Anchor, Badge as MantineBadge, Text } from '@mantine/core';
 import { useInterval } from '@mantine/hooks';
-import { useState } from 'react';
+import { type ReactNode, useState } from 'react';
+import { Link } from 'react-router';
 import { dateAndTime, relativeTime } from '../format/dates.js';
 import { showMoney } from '../format/money.js';
 import type { Badge, Tone } from '../format/words.js';
@@ -39,4 +40,11 @@ export const StatusBadge = ({ badge: { text, tone } }: { readonly badge: Badge }
   <MantineBadge variant="light" size="lg" tt="none" fw={600} miw="max-content" color={colors[tone]}>
     {text}
   </MantineBadge>
+);
+
+/** A link in a sentence. */
+export const TextLink = ({ to, children }: { readonly to: string; readonly children: ReactNode }) => (
+  <Anchor component={Link} to={to} underline="always" inherit>
+    {children}
+  </Anchor>
 );

@@ -2,7 +2,6 @@ import '@mantine/core/styles/Fieldset.css';
 import '@mantine/core/styles/Radio.css';
 import '@mantine/core/styles/ScrollArea.css';
 import {
-  ActionIcon,
   Alert,
   Autocomplete,
   Box,
@@ -25,7 +24,7 @@ import { useOrderPolicy, usePaymentPolicy } from '../api/policies.js';
 import { ApiProblem, isTransient } from '../api/request.js';
 import { useSession } from '../api/session.js';
 import { DialogFooter, useFirstFocus } from '../components/dialog.js';
-import { Icon } from '../components/icons.js';
+import { Icon, RemoveButton } from '../components/icons.js';
 import { SegmentedControl } from '../components/segmented-control.js';
 import { Money } from '../components/values.js';
 import { currencyCodes, currencyLabel, matchingCurrencies, readCurrency } from '../format/currencies.js';
@@ -291,17 +290,11 @@ const ItemFields = ({ form, first }: PriceFieldProps) => {
             required
             {...form.getInputProps(`items.${index}.quantity`)}
           />
-          <ActionIcon
-            variant="subtle"
-            color="gray"
-            size={36}
-            mt={24}
+          <RemoveButton
             aria-label={`Remove item ${index + 1}`}
             disabled={items.length === 1}
             onClick={() => form.removeListItem('items', index)}
-          >
-            <Icon name="trash" />
-          </ActionIcon>
+          />
         </Group>
       ))}
       <Button

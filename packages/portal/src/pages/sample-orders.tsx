@@ -1,7 +1,8 @@
 import { Alert, Button } from '@mantine/core';
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
-import { type OrderDraft, ordersKey, placeOrder } from '../api/orders.js';
+import { type OrderDraft, ordersKey } from '../api/orders.js';
+import { request } from '../api/request.js';
 import { toast } from '../components/toasts.js';
 
 const item = (name: string, price: string, quantity = 1) => ({ name, price, quantity });
@@ -33,7 +34,7 @@ export const useSampleOrders = () => {
       for (const [index, order] of sampleOrders.entries()) {
         if (index < placed) continue;
         // The key is the same in all tabs and after a reload, so no sample order is placed twice.
-        await placeOrder(order, `sample-order-${index}`);
+        await request('/api/orders', { method: 'POST', body: order, idempotencyKey: `sample-order-${index}` });
         setPlaced(index + 1);
       }
     },

@@ -1,8 +1,7 @@
-import { Anchor, Box, Group, Paper, Skeleton, Text } from '@mantine/core';
+import { Box, Group, Paper, Skeleton, Text } from '@mantine/core';
 import type { VoucherResponse, VoucherStatus } from '@ordermill/contracts';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
-import { Link } from 'react-router';
 import { vouchersQuery } from '../api/orders.js';
 import { useIsAdmin } from '../api/session.js';
 import { CopyButton } from '../components/copy-button.js';
@@ -10,7 +9,7 @@ import { Failure, Message } from '../components/message.js';
 import { PageHeader } from '../components/page.js';
 import { Pager, useAddressFilter, useCursor } from '../components/pager.js';
 import { SegmentedControl } from '../components/segmented-control.js';
-import { Money, RelativeTime, StatusBadge } from '../components/values.js';
+import { Money, RelativeTime, StatusBadge, TextLink } from '../components/values.js';
 import { choicesOf, orderName, voucherBadge, voucherStatuses } from '../format/words.js';
 import { pollingInterval, useConnectionMode } from '../live/connection.js';
 
@@ -25,11 +24,7 @@ export const VouchersPage = () => {
       <PageHeader title={isAdmin ? 'My vouchers' : 'Vouchers'} below="Use them in a new order of the same currency." />
       {isAdmin && (
         <Text mb="md">
-          These are your own vouchers. Those of your customers are in{' '}
-          <Anchor component={Link} to="/shop/vouchers" inherit underline="always">
-            the shop’s list
-          </Anchor>
-          .
+          These are your own vouchers. Those of your customers are in <TextLink to="/shop/vouchers">the shop’s list</TextLink>.
         </Text>
       )}
       <Box mb="md" style={{ overflowX: 'auto' }}>
@@ -114,19 +109,11 @@ const VoucherCard = ({ voucher }: { readonly voucher: VoucherResponse }) => {
       </Group>
       <Text size="sm" c="dimmed" mt="xs">
         <Validity voucher={voucher} /> · from{' '}
-        {isGranted ? (
-          'the shop'
-        ) : (
-          <Anchor component={Link} to={`/orders/${orderId}`} inherit underline="always">
-            {orderName({ id: orderId })}
-          </Anchor>
-        )}
+        {isGranted ? 'the shop' : <TextLink to={`/orders/${orderId}`}>{orderName({ id: orderId })}</TextLink>}
         {usedBy && (
           <>
             {' · for '}
-            <Anchor component={Link} to={`/orders/${usedBy}`} inherit underline="always">
-              {orderName({ id: usedBy })}
-            </Anchor>
+            <TextLink to={`/orders/${usedBy}`}>{orderName({ id: usedBy })}</TextLink>
           </>
         )}
       </Text>

@@ -1,4 +1,4 @@
-import type { ActivityBucketResponse, ActivityResponse } from '@ordermill/contracts';
+import type { ActivityBucketResponse, ActivityResponse } from '@ordermill/contracts/library';
 import { expect } from 'chai';
 import { highestOf, linesOf, measures, pathsOf, timesOf } from '../../src/pages/ops/activity-measures.js';
 

@@ -1,4 +1,4 @@
-import type { JourneyResponse } from '@ordermill/contracts';
+import type { JourneyResponse } from '@ordermill/contracts/library';
 import { expect } from 'chai';
 import { chooseTrialStep } from '../../src/pages/ops/failure-steps.js';
 

@@ -1,4 +1,4 @@
-import type { DeadLetterSummaryResponse, Page } from '@ordermill/contracts';
+import type { DeadLetterSummaryResponse, Page } from '@ordermill/contracts/library';
 import { apiOf, customerOf } from './customer.js';
 import { theShop } from './shop.js';
 import { queryService } from './shop-database.js';

@@ -1,4 +1,4 @@
-import type { ActivityBucketResponse, ActivityResponse } from '@ordermill/contracts';
+import type { ActivityBucketResponse, ActivityResponse } from '@ordermill/contracts/library';
 import { duration, numeral } from './words.js';
 
 export interface Measure {

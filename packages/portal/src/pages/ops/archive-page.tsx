@@ -1,15 +1,15 @@
-import { Accordion, Button, Checkbox, Group, NativeSelect, Stack, Text } from '@mantine/core';
+import { Accordion, Button, Checkbox, Group, Stack, Text } from '@mantine/core';
 import type { ArchivedEvent } from '@ordermill/contracts/internal';
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
-import { consoleQuery, eventsQuery, replaysQuery, startReplay, stopReplay, useOpsAction } from '../../api/operations.js';
-import { ConfirmDialog } from '../../components/dialog.js';
+import { consoleQuery, eventsQuery, replaysQuery, startReplay, stopReplay } from '../../api/operations.js';
 import { PageHeader, Panel } from '../../components/page.js';
 import { Pager, useAddressFilter, useCursor } from '../../components/pager.js';
+import { TextLink } from '../../components/values.js';
 import { dateOnly, timeOfDay } from '../../format/dates.js';
-import { Actions, Loaded, Notice, Payload, SearchField, TextLink } from './parts.js';
+import { ActionDialog, Actions, Loaded, Notice, Payload, SearchField, SelectField } from './parts.js';
 import { ReplayProgress } from './replays.js';
-import { journeyAddress, serviceTitle, subjectName } from './words.js';
+import { journeyAddress, serviceChoices, subjectName } from './words.js';
 
 const periods = [
   { value: '60', label: 'Last hour' },
@@ -52,12 +52,7 @@ export const ArchivePage = () => {
             onSearch={(text) => choose({ subject: text })}
           />
           <SearchField label="Type" placeholder="order.created" value={type} onSearch={(text) => choose({ type: text })} />
-          <NativeSelect
-            label="Period"
-            data={periods}
-            value={period}
-            onChange={({ currentTarget }) => choose({ period: currentTarget.value })}
-          />
+          <SelectField label="Period" data={periods} value={period} onChange={(value) => choose({ period: value })} />
         </Group>
         <Loaded query={events} what="events">
           {({ data, nextAfter }) => (
@@ -137,29 +132,18 @@ const ReplayDialog = ({ subject, type, onClose }: ReplayDialogProps) => {
   const services = useQuery(consoleQuery).data?.services.filter((name) => name !== 'webhook') ?? [];
   const [service = services[0] ?? '', setService] = useState<string>();
   const [force, setForce] = useState(false);
-  const start = useOpsAction(startReplay);
   const events = type === undefined ? 'all events that it handles' : `all events ${type}`;
   return (
-    <ConfirmDialog
+    <ActionDialog
       title="Replay events"
       act="Replay"
       failed="The replay did not start"
-      action={start}
-      onAct={() =>
-        start.mutate(
-          { service, ...(type && { types: [type] }), ...(subject && { subject }), ...(force && { force }) },
-          { onSuccess: onClose },
-        )
-      }
+      send={startReplay}
+      input={{ service, ...(type && { types: [type] }), ...(subject && { subject }), ...(force && { force }) }}
       onClose={onClose}
     >
       <Stack>
-        <NativeSelect
-          label="Send to"
-          data={services.map((name) => ({ value: name, label: serviceTitle(name) }))}
-          value={service}
-          onChange={({ currentTarget }) => setService(currentTarget.value)}
-        />
+        <SelectField label="Send to" data={serviceChoices(services)} value={service} onChange={setService} />
         <Text size="sm">
           {`Sends ${events}${subject === undefined ? '' : ` of ${subjectName(subject)}`} to the service again, from the beginning of the archive. It ignores events that it remembers as handled. To send fewer events, filter the archive by type or subject first.`}
         </Text>
@@ -170,6 +154,6 @@ const ReplayDialog = ({ subject, type, onClose }: ReplayDialogProps) => {
           onChange={({ currentTarget }) => setForce(currentTarget.checked)}
         />
       </Stack>
-    </ConfirmDialog>
+    </ActionDialog>
   );
 };

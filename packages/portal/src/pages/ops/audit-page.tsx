@@ -1,11 +1,11 @@
 import { Card, Group, Table } from '@mantine/core';
-import type { AuditEntry } from '@ordermill/contracts';
+import type { AuditEntry } from '@ordermill/contracts/library';
 import { useQuery } from '@tanstack/react-query';
 import { auditQuery } from '../../api/operations.js';
 import { PageHeader } from '../../components/page.js';
 import { Pager, useAddressFilter, useCursor } from '../../components/pager.js';
 import { dateAndTime } from '../../format/dates.js';
-import { Loaded, Notice, ServiceFilter } from './parts.js';
+import { Loaded, Notice, Rows, ServiceFilter } from './parts.js';
 import { serviceTitle } from './words.js';
 
 const actions: Readonly<Record<AuditEntry['action'], string>> = {
@@ -51,31 +51,18 @@ export const AuditPage = () => {
 
 const Entries = ({ entries }: { readonly entries: readonly AuditEntry[] }) => (
   <Card withBorder padding={0}>
-    <Table.ScrollContainer minWidth={640} type="native" tabIndex={0} role="group" aria-label="Actions of operators">
-      <Table verticalSpacing="sm">
-        <Table.Thead>
-          <Table.Tr>
-            <Table.Th>Time</Table.Th>
-            <Table.Th>Operator</Table.Th>
-            <Table.Th>Action</Table.Th>
-            <Table.Th>Service</Table.Th>
-            <Table.Th>About</Table.Th>
-          </Table.Tr>
-        </Table.Thead>
-        <Table.Tbody>
-          {entries.map(({ id, at, actor, action, service, letterId, eventType, eventId, target }) => (
-            <Table.Tr key={id}>
-              <Table.Td>{dateAndTime(at)}</Table.Td>
-              <Table.Td>{actor}</Table.Td>
-              <Table.Td>{action === 'discard' && letterId === '' ? 'Discarded a refused event' : actions[action]}</Table.Td>
-              <Table.Td>{serviceTitle(service)}</Table.Td>
-              <Table.Td title={eventId ?? undefined} style={{ overflowWrap: 'anywhere' }}>
-                {target ?? eventType ?? '–'}
-              </Table.Td>
-            </Table.Tr>
-          ))}
-        </Table.Tbody>
-      </Table>
-    </Table.ScrollContainer>
+    <Rows label="Actions of operators" head={['Time', 'Operator', 'Action', 'Service', 'About']} minWidth={640}>
+      {entries.map(({ id, at, actor, action, service, letterId, eventType, eventId, target }) => (
+        <Table.Tr key={id}>
+          <Table.Td>{dateAndTime(at)}</Table.Td>
+          <Table.Td>{actor}</Table.Td>
+          <Table.Td>{action === 'discard' && letterId === '' ? 'Discarded a refused event' : actions[action]}</Table.Td>
+          <Table.Td>{serviceTitle(service)}</Table.Td>
+          <Table.Td title={eventId ?? undefined} style={{ overflowWrap: 'anywhere' }}>
+            {target ?? eventType ?? '–'}
+          </Table.Td>
+        </Table.Tr>
+      ))}
+    </Rows>
   </Card>
 );

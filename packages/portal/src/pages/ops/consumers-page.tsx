@@ -1,12 +1,12 @@
 import { Group, Stack, Table, Text } from '@mantine/core';
-import type { ConsumerResponse, HeldSubjectResponse } from '@ordermill/contracts';
+import type { ConsumerResponse, HeldSubjectResponse } from '@ordermill/contracts/library';
 import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import { consumersQuery, heldSubjectsQuery, mostHeld } from '../../api/operations.js';
 import { PageHeader, Panel } from '../../components/page.js';
-import { RelativeTime } from '../../components/values.js';
+import { RelativeTime, TextLink } from '../../components/values.js';
 import { PauseButton, PauseState } from './pauses.js';
-import { Loaded, Rows, Subject, TextLink } from './parts.js';
+import { Loaded, Rows, Subject } from './parts.js';
 import { ConsumerReplays, ReplayButton } from './replays.js';
 import { counted, duration, letterAddress, numeral, serviceTitle } from './words.js';
 

@@ -1,5 +1,5 @@
 import { Button, Checkbox, Group, Progress, Stack, Text } from '@mantine/core';
-import type { RedriveJob } from '@ordermill/contracts';
+import type { RedriveJob } from '@ordermill/contracts/library';
 import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { useEffect, useState } from 'react';
 import { ApiProblem } from '../../api/request.js';
@@ -16,7 +16,7 @@ import {
 } from '../../api/operations.js';
 import { Confirm, Dialog } from '../../components/dialog.js';
 import { RelativeTime } from '../../components/values.js';
-import { Actions, Loaded, Notice } from './parts.js';
+import { Actions, Loaded, Notice, SmallButton } from './parts.js';
 import { counted, numeral } from './words.js';
 
 /** An action that waits for a confirmation. */
@@ -151,9 +151,9 @@ const RedriveProgress = ({ id }: { readonly id: string }) => {
             Started by {actor} <RelativeTime value={startedAt} />
           </Text>
           {isRunning && (
-            <Button size="compact-sm" variant="default" loading={stop.isPending} onClick={() => stop.mutate(id)}>
+            <SmallButton loading={stop.isPending} onClick={() => stop.mutate(id)}>
               Stop
-            </Button>
+            </SmallButton>
           )}
         </Group>
       </Stack>

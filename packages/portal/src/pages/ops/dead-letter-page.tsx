@@ -1,5 +1,5 @@
 import { Anchor, Box, Button, Stack, Table, Text, Textarea } from '@mantine/core';
-import type { DeadLetterResponse } from '@ordermill/contracts';
+import type { DeadLetterResponse } from '@ordermill/contracts/library';
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { Link, useParams } from 'react-router';
@@ -8,8 +8,8 @@ import { discardLetter, letterQuery, redriveLetter, useOpsAction } from '../../a
 import { CopyIcon } from '../../components/copy-button.js';
 import { ConfirmDialog } from '../../components/dialog.js';
 import { PageHeader, Panel } from '../../components/page.js';
-import { RelativeTime, StatusBadge } from '../../components/values.js';
-import { Actions, Fact, Loaded, Notice, Payload, Subject, TextLink } from './parts.js';
+import { RelativeTime, StatusBadge, TextLink } from '../../components/values.js';
+import { Actions, Fact, Loaded, Notice, Payload, Subject } from './parts.js';
 import { letterReasons, namedServices, numeral, reasonBadge } from './words.js';
 
 const back = (

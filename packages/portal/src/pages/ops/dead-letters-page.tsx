@@ -1,6 +1,6 @@
-import { Anchor, Card, Checkbox, Group, NativeSelect, Pill, Stack, Table, Text } from '@mantine/core';
+import { Anchor, Card, Checkbox, Group, Pill, Stack, Table, Text } from '@mantine/core';
 import { useSelection } from '@mantine/hooks';
-import type { DeadLetterGroup, DeadLetterSummaryResponse } from '@ordermill/contracts';
+import type { DeadLetterGroup, DeadLetterSummaryResponse } from '@ordermill/contracts/library';
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { Link } from 'react-router';
@@ -8,9 +8,9 @@ import { type LetterFilter, letterGroupsQuery, lettersQuery } from '../../api/op
 import { PageHeader } from '../../components/page.js';
 import { Pager, useAddressFilter, useCursor } from '../../components/pager.js';
 import { SegmentedControl } from '../../components/segmented-control.js';
-import { RelativeTime, StatusBadge } from '../../components/values.js';
+import { RelativeTime, StatusBadge, TextLink } from '../../components/values.js';
 import { LetterActionDialog, type LetterAction, LetterButtons, RedriveJobs } from './dead-letter-actions.js';
-import { Loaded, Notice, SearchField, ServiceFilter, Subject, TextLink } from './parts.js';
+import { Loaded, Notice, SearchField, SelectField, ServiceFilter, Subject } from './parts.js';
 import { counted, letterAddress, letterReasons, namedServices, numeral, reasonBadge, serviceTitle } from './words.js';
 
 const conditions = ['text', 'service', 'consumer', 'reason', 'type', 'subject', 'error', 'cause'] as const;
@@ -48,14 +48,14 @@ const Filters = ({ isList }: { readonly isList: boolean }) => {
       <Group align="flex-end" gap="sm">
         <SearchField label="Text in the message" flex="1 1 14rem" value={filter.text} onSearch={(text) => choose({ text })} />
         <ServiceFilter value={filter.service} onChange={(service) => choose({ service, consumer: '' })} />
-        <NativeSelect
+        <SelectField
           label="Reason"
           data={[
             { value: '', label: 'All reasons' },
             ...Object.entries(letterReasons).map(([value, { badge }]) => ({ value, label: badge.text })),
           ]}
           value={filter.reason ?? ''}
-          onChange={({ currentTarget }) => choose({ reason: currentTarget.value })}
+          onChange={(value) => choose({ reason: value })}
         />
         <SegmentedControl
           aria-label="View"

@@ -12,10 +12,10 @@ import {
 } from '../../api/demo.js';
 import { journeyQuery, redriveLetter, useOpsAction } from '../../api/operations.js';
 import { PageHeader, Panel } from '../../components/page.js';
-import { StatusBadge } from '../../components/values.js';
+import { StatusBadge, TextLink } from '../../components/values.js';
 import { chooseTrialStep, type TrialStep } from './failure-steps.js';
 import { JourneyEvents } from './journey-page.js';
-import { Loaded, Notice, TextLink } from './parts.js';
+import { Loaded, Notice } from './parts.js';
 import { counted, letterAddress, subjectName } from './words.js';
 
 const pollMs = 1_000;

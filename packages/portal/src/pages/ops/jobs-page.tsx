@@ -1,14 +1,13 @@
-import { Button, Stack, Table, Text } from '@mantine/core';
-import type { CancelJobBody, JobList, JobResponse } from '@ordermill/contracts';
+import { Stack, Table, Text } from '@mantine/core';
+import type { CancelJobBody, JobList, JobResponse } from '@ordermill/contracts/library';
 import { useQuery } from '@tanstack/react-query';
 import { type ReactNode, useState } from 'react';
-import { cancelJob, jobsQuery, mostJobs, useOpsAction } from '../../api/operations.js';
-import { ConfirmDialog } from '../../components/dialog.js';
+import { cancelJob, jobsQuery, mostJobs } from '../../api/operations.js';
 import { PageHeader, Panel } from '../../components/page.js';
 import { useAddressFilter } from '../../components/pager.js';
 import { StatusBadge } from '../../components/values.js';
 import type { Badge } from '../../format/words.js';
-import { Actions, Loaded, Rows, SearchField, Subject } from './parts.js';
+import { ActionDialog, Actions, Loaded, Rows, SearchField, SmallButton, Subject } from './parts.js';
 import { numeral, serviceTitle } from './words.js';
 
 type Choice = CancelJobBody & Pick<JobResponse, 'type' | 'subject'>;
@@ -107,9 +106,7 @@ const Jobs = ({ jobs, onCancel }: JobsProps): ReactNode => (
           <Table.Td>
             {source !== null && state !== 'cancelled' && (
               <Actions>
-                <Button size="compact-sm" variant="default" onClick={() => onCancel({ eventId, source, type, subject })}>
-                  Cancel…
-                </Button>
+                <SmallButton onClick={() => onCancel({ eventId, source, type, subject })}>Cancel…</SmallButton>
               </Actions>
             )}
           </Table.Td>
@@ -121,19 +118,18 @@ const Jobs = ({ jobs, onCancel }: JobsProps): ReactNode => (
 
 const CancelDialog = ({ choice, onClose }: { readonly choice: Choice; readonly onClose: () => void }): ReactNode => {
   const { type, subject, ...job } = choice;
-  const action = useOpsAction(cancelJob);
   return (
-    <ConfirmDialog
+    <ActionDialog
       title="Cancel this job"
       act="Cancel job"
       leave="Keep job"
       failed="The job was not cancelled"
       isHarmful
-      action={action}
-      onAct={() => action.mutate(job, { onSuccess: onClose })}
+      send={cancelJob}
+      input={job}
       onClose={onClose}
     >
       {`The job for ${type} of ${subject} will not take effect. If it is already running, its calls to other systems may have happened. This cannot be undone.`}
-    </ConfirmDialog>
+    </ActionDialog>
   );
 };

@@ -1,5 +1,5 @@
 import { Anchor, Box, Group, Stack, Text, Timeline } from '@mantine/core';
-import type { DeliveryResponse, JourneyEvent, JourneyResponse } from '@ordermill/contracts';
+import type { DeliveryResponse, JourneyEvent, JourneyResponse } from '@ordermill/contracts/library';
 import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import { Link, useNavigate, useParams } from 'react-router';
@@ -7,11 +7,11 @@ import { ApiProblem } from '../../api/request.js';
 import { journeyQuery } from '../../api/operations.js';
 import { useSession } from '../../api/session.js';
 import { CopyIcon } from '../../components/copy-button.js';
-import { Money, RelativeTime, StatusBadge } from '../../components/values.js';
+import { Money, RelativeTime, StatusBadge, TextLink } from '../../components/values.js';
 import { PageHeader, Panel } from '../../components/page.js';
 import { timeOfDay } from '../../format/dates.js';
 import { type Badge, orderStatuses } from '../../format/words.js';
-import { Loaded, Notice, Payload, SearchField, Subject, TextLink, useHasOrders, useSubjectName } from './parts.js';
+import { Loaded, Notice, Payload, SearchField, Subject, useHasOrders, useSubjectName } from './parts.js';
 import { duration, isNeverDue, journeyAddress, letterAddress, namedServices, serviceTitle } from './words.js';
 
 const wordings = {

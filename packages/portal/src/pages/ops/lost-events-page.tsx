@@ -1,12 +1,11 @@
 import { Button, Stack, Table, Text } from '@mantine/core';
-import type { LostEvent, LostEventList } from '@ordermill/contracts';
+import type { LostEvent, LostEventList } from '@ordermill/contracts/library';
 import { useQuery } from '@tanstack/react-query';
 import { type ReactNode, useState } from 'react';
-import { lostEventsQuery, settleLoss, useOpsAction } from '../../api/operations.js';
-import { ConfirmDialog } from '../../components/dialog.js';
+import { lostEventsQuery, settleLoss } from '../../api/operations.js';
 import { PageHeader, Panel } from '../../components/page.js';
 import { dateAndTime } from '../../format/dates.js';
-import { Actions, Loaded, Notice, Rows, Subject } from './parts.js';
+import { ActionDialog, Actions, Loaded, Notice, Rows, SmallButton, Subject } from './parts.js';
 import { counted, namedServices } from './words.js';
 
 /** An action that waits for the operator's confirmation. */
@@ -109,9 +108,7 @@ const Loss = ({ total: { consumer, publisher, count }, events, onChoose }: LossP
             <Table.Td>{status === 'lost' ? 'Lost' : 'Being resent'}</Table.Td>
             <Table.Td>
               <Actions>
-                <Button size="compact-sm" variant="default" onClick={() => onChoose(accept(type, eventId))}>
-                  Accept…
-                </Button>
+                <SmallButton onClick={() => onChoose(accept(type, eventId))}>Accept…</SmallButton>
               </Actions>
             </Table.Td>
           </Table.Tr>
@@ -123,19 +120,18 @@ const Loss = ({ total: { consumer, publisher, count }, events, onChoose }: LossP
 };
 
 const ChoiceDialog = ({ choice, onClose }: { readonly choice: Choice; readonly onClose: () => void }): ReactNode => {
-  const settle = useOpsAction(settleLoss);
   const isResend = choice.request.action === 'resend';
   return (
-    <ConfirmDialog
+    <ActionDialog
       title={choice.title}
       act={isResend ? 'Resend' : 'Accept'}
       failed={isResend ? 'The events were not resent' : 'The loss was not accepted'}
       isHarmful={!isResend}
-      action={settle}
-      onAct={() => settle.mutate(choice.request, { onSuccess: onClose })}
+      send={settleLoss}
+      input={choice.request}
       onClose={onClose}
     >
       {choice.effect}
-    </ConfirmDialog>
+    </ActionDialog>
   );
 };

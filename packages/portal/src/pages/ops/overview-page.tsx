@@ -1,14 +1,14 @@
 import { Anchor, Button, Group, Progress, Stack, Table, Text } from '@mantine/core';
-import type { CrashTest, ServiceStatus } from '@ordermill/contracts';
+import type { CrashTest, ServiceStatus } from '@ordermill/contracts/library';
 import { useQuery } from '@tanstack/react-query';
 import { Link } from 'react-router';
 import { crashTestQuery, startCrashTest, statusQuery, useOpsAction } from '../../api/operations.js';
 import { useSession } from '../../api/session.js';
 import { PageHeader, Panel } from '../../components/page.js';
-import { StatusBadge } from '../../components/values.js';
+import { StatusBadge, TextLink } from '../../components/values.js';
 import { type Badge, sentence } from '../../format/words.js';
 import { describeProblems, describeShopWork, type Problem } from './problems.js';
-import { Loaded, Notice, TextLink } from './parts.js';
+import { Loaded, Notice, Rows } from './parts.js';
 import { duration, numeral, serviceTitle } from './words.js';
 
 /** The state of each service, and then what needs attention. */
@@ -62,27 +62,14 @@ const ProblemNotice = ({ problem: { isUrgent, title, text, to, act } }: { readon
   </Notice>
 );
 
+const counts = ['Dead letters', 'Events to publish', 'Messages waiting', 'Retries waiting', 'Timers'];
+
 const Services = ({ services }: { readonly services: readonly ServiceStatus[] }) => (
-  <Table.ScrollContainer minWidth={640} type="native" tabIndex={0} role="group" aria-label="Services">
-    <Table verticalSpacing="sm" highlightOnHover>
-      <Table.Thead>
-        <Table.Tr>
-          <Table.Th>Service</Table.Th>
-          <Table.Th>State</Table.Th>
-          <Table.Th ta="right">Dead letters</Table.Th>
-          <Table.Th ta="right">Events to publish</Table.Th>
-          <Table.Th ta="right">Messages waiting</Table.Th>
-          <Table.Th ta="right">Retries waiting</Table.Th>
-          <Table.Th ta="right">Timers</Table.Th>
-        </Table.Tr>
-      </Table.Thead>
-      <Table.Tbody>
-        {services.map((status) => (
-          <ServiceRow key={status.service} status={status} />
-        ))}
-      </Table.Tbody>
-    </Table>
-  </Table.ScrollContainer>
+  <Rows label="Services" head={['Service', 'State', ...counts]} numeric={counts} minWidth={640} highlightOnHover>
+    {services.map((status) => (
+      <ServiceRow key={status.service} status={status} />
+    ))}
+  </Rows>
 );
 
 const tones: Partial<Record<ServiceStatus['state'], Badge['tone']>> = {

@@ -4,23 +4,27 @@ import {
   Anchor,
   Box,
   Button,
+  type ButtonProps,
   Code,
   Group,
   NativeSelect,
+  type NativeSelectProps,
   Skeleton,
   Stack,
   Table,
+  type TableProps,
   TextInput,
   type TextInputProps,
 } from '@mantine/core';
 import { useQuery, type UseQueryResult } from '@tanstack/react-query';
 import { type ReactNode, useEffect, useRef } from 'react';
 import { Link, useLocation } from 'react-router';
-import { consoleQuery } from '../../api/operations.js';
+import { consoleQuery, useOpsAction } from '../../api/operations.js';
 import { CopyIcon } from '../../components/copy-button.js';
+import { ConfirmDialog, type ConfirmDialogProps } from '../../components/dialog.js';
 import { SteadyRows } from '../../components/steady-rows.js';
 import { RelativeTime } from '../../components/values.js';
-import { journeyAddress, namedServices, serviceTitle, subjectName } from './words.js';
+import { journeyAddress, namedServices, serviceChoices, subjectName } from './words.js';
 
 interface NoticeProps extends Pick<AlertProps, 'title' | 'role' | 'mt' | 'mb'> {
   readonly color: 'gray' | 'green' | 'blue' | 'yellow' | 'red';
@@ -53,9 +57,7 @@ export const Loaded = <Data,>({ query, what, showsUnknown = false, children }: L
         </>
       )}
       <Box mt="sm">
-        <Button size="compact-sm" variant="default" onClick={() => void refetch()}>
-          Try again
-        </Button>
+        <SmallButton onClick={() => void refetch()}>Try again</SmallButton>
       </Box>
     </Notice>
   );
@@ -92,6 +94,30 @@ export const Actions = ({ children }: { readonly children: ReactNode }) => {
   return data?.readOnly ? null : <Group gap="xs">{children}</Group>;
 };
 
+/** A button beside one row or message, as opposed to those of the whole page. */
+export const SmallButton = (props: Pick<ButtonProps, 'loading' | 'children'> & { readonly onClick: () => void }): ReactNode => (
+  <Button size="compact-sm" variant="default" {...props} />
+);
+
+interface ActionDialogProps<Input> extends Omit<ConfirmDialogProps, 'action' | 'onAct'> {
+  readonly send: (input: Input) => Promise<unknown>;
+  readonly input: Input;
+}
+
+/** Asks before it sends an operator's change, and closes when the change has succeeded. */
+export const ActionDialog = <Input,>({ send, input, ...dialog }: ActionDialogProps<Input>): ReactNode => {
+  const action = useOpsAction(send);
+  return <ConfirmDialog {...dialog} action={action} onAct={() => action.mutate(input, { onSuccess: dialog.onClose })} />;
+};
+
+interface SelectFieldProps extends Omit<NativeSelectProps, 'onChange'> {
+  readonly onChange: (value: string) => void;
+}
+
+export const SelectField = ({ onChange, ...rest }: SelectFieldProps): ReactNode => (
+  <NativeSelect {...rest} onChange={({ currentTarget }) => onChange(currentTarget.value)} />
+);
+
 interface ServiceFilterProps {
   readonly value: string | undefined;
   readonly onChange: (service: string) => void;
@@ -100,14 +126,8 @@ interface ServiceFilterProps {
 export const ServiceFilter = ({ value = '', onChange }: ServiceFilterProps) => {
   const { data } = useQuery(consoleQuery);
   const services = [...new Set([...(data?.services ?? []), value])].filter((name) => name !== '');
-  return (
-    <NativeSelect
-      label="Service"
-      data={[{ value: '', label: 'All services' }, ...services.map((name) => ({ value: name, label: serviceTitle(name) }))]}
-      value={value}
-      onChange={({ currentTarget }) => onChange(currentTarget.value)}
-    />
-  );
+  const choices = [{ value: '', label: 'All services' }, ...serviceChoices(services)];
+  return <SelectField label="Service" data={choices} value={value} onChange={onChange} />;
 };
 
 /** A block of text that scrolls by itself. */
@@ -143,23 +163,34 @@ export const Subject = ({ value }: { readonly value: string | null }) => {
   );
 };
 
-interface RowsProps {
-  readonly label: string;
+interface TableHeadProps {
   readonly head: readonly string[];
-  readonly children: ReactNode;
+  /** The titles of the columns that are aligned to the right. */
+  readonly numeric?: readonly string[];
+}
+
+export const TableHead = ({ head, numeric = [] }: TableHeadProps): ReactNode => (
+  <Table.Thead>
+    <Table.Tr>
+      {head.map((title) => (
+        <Table.Th key={title} {...(numeric.includes(title) && { ta: 'right' })}>
+          {title}
+        </Table.Th>
+      ))}
+    </Table.Tr>
+  </Table.Thead>
+);
+
+interface RowsProps extends TableHeadProps, Pick<TableProps, 'verticalSpacing' | 'highlightOnHover' | 'children'> {
+  readonly label: string;
+  readonly minWidth?: number;
 }
 
 /** A table that scrolls sideways on a small screen. */
-export const Rows = ({ label, head, children }: RowsProps): ReactNode => (
-  <Table.ScrollContainer minWidth={720} type="native" tabIndex={0} role="group" aria-label={label}>
-    <Table verticalSpacing="sm">
-      <Table.Thead>
-        <Table.Tr>
-          {head.map((title) => (
-            <Table.Th key={title}>{title}</Table.Th>
-          ))}
-        </Table.Tr>
-      </Table.Thead>
+export const Rows = ({ label, head, numeric = [], minWidth = 720, children, ...look }: RowsProps): ReactNode => (
+  <Table.ScrollContainer minWidth={minWidth} type="native" tabIndex={0} role="group" aria-label={label}>
+    <Table verticalSpacing="sm" {...look}>
+      <TableHead head={head} numeric={numeric} />
       <Table.Tbody>{children}</Table.Tbody>
     </Table>
   </Table.ScrollContainer>
@@ -201,13 +232,6 @@ export const SearchField = ({ value = '', onSearch, ...rest }: SearchFieldProps)
     />
   );
 };
-
-/** A link in a sentence. */
-export const TextLink = ({ to, children }: { readonly to: string; readonly children: string }) => (
-  <Anchor component={Link} to={to} underline="always" inherit>
-    {children}
-  </Anchor>
-);
 
 interface SectionTabProps {
   readonly section: 'shop' | 'ops';

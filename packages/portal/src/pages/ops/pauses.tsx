@@ -1,9 +1,8 @@
-import { Button, NativeSelect, Stack, Text } from '@mantine/core';
+import { Stack, Text } from '@mantine/core';
 import { type ReactNode, useState } from 'react';
-import { pauseConsumer, resumeConsumer, useOpsAction } from '../../api/operations.js';
-import { ConfirmDialog } from '../../components/dialog.js';
+import { pauseConsumer, resumeConsumer } from '../../api/operations.js';
 import { RelativeTime, StatusBadge } from '../../components/values.js';
-import { Actions } from './parts.js';
+import { ActionDialog, Actions, SelectField, SmallButton } from './parts.js';
 import { namedServices } from './words.js';
 
 export const PauseState = ({ until }: { readonly until: string | undefined }): ReactNode => (
@@ -24,19 +23,23 @@ export const PauseButton = ({ consumer, paused }: { readonly consumer: string; r
   const onClose = (): void => setOpened(undefined);
   return (
     <Actions>
-      <Button size="compact-sm" variant="default" onClick={() => setOpened(paused ? 'resume' : 'pause')}>
-        {paused ? 'Resume…' : 'Pause…'}
-      </Button>
+      <SmallButton onClick={() => setOpened(paused ? 'resume' : 'pause')}>{paused ? 'Resume…' : 'Pause…'}</SmallButton>
       {opened === 'pause' && <PauseDialog consumer={consumer} onClose={onClose} />}
-      {opened === 'resume' && <ResumeDialog consumer={consumer} onClose={onClose} />}
+      {opened === 'resume' && (
+        <ActionDialog
+          title={`Resume the ${namedServices(consumer)}`}
+          act="Resume"
+          failed="The consumer was not resumed"
+          send={resumeConsumer}
+          input={consumer}
+          onClose={onClose}
+        >
+          It handles the events and timers that have waited.
+        </ActionDialog>
+      )}
     </Actions>
   );
 };
-
-interface DialogProps {
-  readonly consumer: string;
-  readonly onClose: () => void;
-}
 
 const lengths = [
   { value: '', label: 'Until it is resumed' },
@@ -46,43 +49,21 @@ const lengths = [
   { value: '1440', label: 'For 1 day' },
 ];
 
-const PauseDialog = ({ consumer, onClose }: DialogProps): ReactNode => {
+const PauseDialog = ({ consumer, onClose }: { readonly consumer: string; readonly onClose: () => void }): ReactNode => {
   const [minutes, setMinutes] = useState('');
-  const pause = useOpsAction(pauseConsumer);
   return (
-    <ConfirmDialog
+    <ActionDialog
       title={`Pause the ${namedServices(consumer)}`}
       act="Pause"
       failed="The consumer was not paused"
-      action={pause}
-      onAct={() => pause.mutate({ consumer, ...(minutes !== '' && { forMs: Number(minutes) * 60_000 }) }, { onSuccess: onClose })}
+      send={pauseConsumer}
+      input={{ consumer, ...(minutes !== '' && { forMs: Number(minutes) * 60_000 }) }}
       onClose={onClose}
     >
       <Stack gap="sm">
         <Text>Its events, timers and schedules wait, in all instances and over restarts. Running handlers finish.</Text>
-        <NativeSelect
-          label="How long"
-          data={lengths}
-          value={minutes}
-          onChange={({ currentTarget }) => setMinutes(currentTarget.value)}
-        />
+        <SelectField label="How long" data={lengths} value={minutes} onChange={setMinutes} />
       </Stack>
-    </ConfirmDialog>
-  );
-};
-
-const ResumeDialog = ({ consumer, onClose }: DialogProps): ReactNode => {
-  const resume = useOpsAction(resumeConsumer);
-  return (
-    <ConfirmDialog
-      title={`Resume the ${namedServices(consumer)}`}
-      act="Resume"
-      failed="The consumer was not resumed"
-      action={resume}
-      onAct={() => resume.mutate(consumer, { onSuccess: onClose })}
-      onClose={onClose}
-    >
-      It handles the events and timers that have waited.
-    </ConfirmDialog>
+    </ActionDialog>
   );
 };

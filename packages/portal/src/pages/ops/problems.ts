@@ -1,4 +1,4 @@
-import type { StatusProblem } from '@ordermill/contracts';
+import type { StatusProblem } from '@ordermill/contracts/library';
 import { counted, journeyAddress, namedServices } from './words.js';
 
 export interface Problem {

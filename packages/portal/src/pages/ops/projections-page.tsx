@@ -1,13 +1,12 @@
 import { Button, Progress, Stack, Text } from '@mantine/core';
-import type { ProjectionResponse } from '@ordermill/contracts';
+import type { ProjectionResponse } from '@ordermill/contracts/library';
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
-import { cancelRebuild, isRebuilding, projectionsQuery, startRebuild, useOpsAction } from '../../api/operations.js';
-import { ConfirmDialog } from '../../components/dialog.js';
+import { cancelRebuild, isRebuilding, projectionsQuery, startRebuild } from '../../api/operations.js';
 import { PageHeader, Panel } from '../../components/page.js';
 import { RelativeTime, StatusBadge } from '../../components/values.js';
 import { type Badge, sentence } from '../../format/words.js';
-import { Actions, Loaded, Notice } from './parts.js';
+import { ActionDialog, Actions, Loaded, Notice } from './parts.js';
 import { namedServices, numeral } from './words.js';
 
 /** The views of event-sourced services, and their rebuilds. */
@@ -46,19 +45,13 @@ const Projection = ({ projection }: { readonly projection: ProjectionResponse })
   const { service, view, rebuild } = projection;
   const [isOpen, setIsOpen] = useState(false);
   const isRunning = isRebuilding(projection);
-  const act = useOpsAction(isRunning ? cancelRebuild : startRebuild);
-  const ask = (): void => {
-    act.reset();
-    setIsOpen(true);
-  };
-  const close = (): void => setIsOpen(false);
   return (
     <Panel
       title={sentence(view)}
       aside={
         <Actions>
           {rebuild && <StatusBadge badge={badges[rebuild.status]} />}
-          <Button variant="default" onClick={ask} disabled={rebuild?.status === 'cancelling'}>
+          <Button variant="default" onClick={() => setIsOpen(true)} disabled={rebuild?.status === 'cancelling'}>
             {isRunning ? 'Cancel rebuild…' : 'Rebuild…'}
           </Button>
         </Actions>
@@ -78,20 +71,20 @@ const Projection = ({ projection }: { readonly projection: ProjectionResponse })
         {rebuild && <RebuildProgress view={view} rebuild={rebuild} isRunning={isRunning} />}
       </Stack>
       {isOpen && (
-        <ConfirmDialog
+        <ActionDialog
           title={isRunning ? `Cancel the rebuild of ${view}` : `Rebuild ${view}`}
           act={isRunning ? 'Cancel rebuild' : 'Rebuild'}
           leave={isRunning ? 'Keep rebuilding' : 'Cancel'}
           failed={isRunning ? 'The rebuild was not cancelled' : 'The rebuild did not start'}
           isHarmful={isRunning}
-          action={act}
-          onAct={() => act.mutate(projection, { onSuccess: close })}
-          onClose={close}
+          send={isRunning ? cancelRebuild : startRebuild}
+          input={projection}
+          onClose={() => setIsOpen(false)}
         >
           {isRunning
             ? 'The current view stays as it is.'
             : 'Builds the view again from all events. The current view is used until the new one is complete.'}
-        </ConfirmDialog>
+        </ActionDialog>
       )}
     </Panel>
   );

@@ -1,12 +1,12 @@
 import { Stack, Table, Text } from '@mantine/core';
-import type { QueueResponse, RelayResponse } from '@ordermill/contracts';
+import type { QueueResponse, RelayResponse } from '@ordermill/contracts/library';
 import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import { queuesQuery, relaysQuery } from '../../api/operations.js';
 import { PageHeader, Panel } from '../../components/page.js';
-import { StatusBadge } from '../../components/values.js';
+import { StatusBadge, TextLink } from '../../components/values.js';
 import type { Badge } from '../../format/words.js';
-import { Loaded, TextLink } from './parts.js';
+import { Loaded, Rows, TableHead } from './parts.js';
 import { RefusedEvents } from './refused-events.js';
 import { duration, numeral, serviceTitle } from './words.js';
 
@@ -55,51 +55,45 @@ const noConsumerBadge = (consumer: string, { queues, unavailable }: QueuesProps)
     : { text: 'None', tone: 'bad' };
 
 const Queues = ({ queues, unavailable }: QueuesProps) => (
-  <Table.ScrollContainer minWidth={440} type="native" tabIndex={0} role="group" aria-label="Queues">
-    <Table verticalSpacing="xs">
-      <Table.Thead>
-        <Table.Tr>
-          <Table.Th>Queue</Table.Th>
-          <Table.Th ta="right">Messages</Table.Th>
-          <Table.Th ta="right">Consumers</Table.Th>
-          <Table.Th>Purpose</Table.Th>
-        </Table.Tr>
-      </Table.Thead>
-      <Table.Tbody>
-        {queues.map(({ queue, service, role, ready, consumers, inDatabase, inMemory, paused, postponed = 0 }) => (
-          <Table.Tr key={queue}>
-            <Table.Th scope="row">
-              {queue}
-              {(inDatabase ?? inMemory) && (
-                <Text span size="sm" c="dimmed">
-                  {' '}
-                  in {inMemory ? 'memory' : 'PostgreSQL'}
-                </Text>
-              )}
-            </Table.Th>
-            <Table.Td ta="right">
-              {ready === 0 && isUncounted(service, queues) ? (
-                'Unknown'
-              ) : (
-                <Messages {...{ service, role, ready, inDatabase, postponed }} />
-              )}
-            </Table.Td>
-            <Table.Td ta="right">
-              {role !== 'events' && '–'}
-              {role === 'events' && paused && <StatusBadge badge={{ text: 'Paused', tone: 'waiting' }} />}
-              {role === 'events' &&
-                !paused &&
-                (consumers > 0 ? consumers : <StatusBadge badge={noConsumerBadge(service, { queues, unavailable })} />)}
-            </Table.Td>
-            <Table.Td>
-              {role}
-              {postponed > 0 && `, ${numeral(postponed)} postponed by a handler`}
-            </Table.Td>
-          </Table.Tr>
-        ))}
-      </Table.Tbody>
-    </Table>
-  </Table.ScrollContainer>
+  <Rows
+    label="Queues"
+    head={['Queue', 'Messages', 'Consumers', 'Purpose']}
+    numeric={['Messages', 'Consumers']}
+    minWidth={440}
+    verticalSpacing="xs"
+  >
+    {queues.map(({ queue, service, role, ready, consumers, inDatabase, inMemory, paused, postponed = 0 }) => (
+      <Table.Tr key={queue}>
+        <Table.Th scope="row">
+          {queue}
+          {(inDatabase ?? inMemory) && (
+            <Text span size="sm" c="dimmed">
+              {' '}
+              in {inMemory ? 'memory' : 'PostgreSQL'}
+            </Text>
+          )}
+        </Table.Th>
+        <Table.Td ta="right">
+          {ready === 0 && isUncounted(service, queues) ? (
+            'Unknown'
+          ) : (
+            <Messages {...{ service, role, ready, inDatabase, postponed }} />
+          )}
+        </Table.Td>
+        <Table.Td ta="right">
+          {role !== 'events' && '–'}
+          {role === 'events' && paused && <StatusBadge badge={{ text: 'Paused', tone: 'waiting' }} />}
+          {role === 'events' &&
+            !paused &&
+            (consumers > 0 ? consumers : <StatusBadge badge={noConsumerBadge(service, { queues, unavailable })} />)}
+        </Table.Td>
+        <Table.Td>
+          {role}
+          {postponed > 0 && `, ${numeral(postponed)} postponed by a handler`}
+        </Table.Td>
+      </Table.Tr>
+    ))}
+  </Rows>
 );
 
 /** The number of messages in a queue, as a link if they can be listed. RabbitMQ can only count the events in a consumer's own queue. */
@@ -113,13 +107,7 @@ const Messages = ({ service, role, ready, inDatabase, postponed }: Omit<QueueRes
 
 const Relays = ({ relays }: { readonly relays: readonly RelayResponse[] }) => (
   <Table verticalSpacing="xs">
-    <Table.Thead>
-      <Table.Tr>
-        <Table.Th>Service</Table.Th>
-        <Table.Th>State</Table.Th>
-        <Table.Th ta="right">Events to publish</Table.Th>
-      </Table.Tr>
-    </Table.Thead>
+    <TableHead head={['Service', 'State', 'Events to publish']} numeric={['Events to publish']} />
     <Table.Tbody>
       {relays.map((relay) => (
         <Table.Tr key={relay.service}>

@@ -1,11 +1,10 @@
-import { Button, Table, Text } from '@mantine/core';
-import type { RefusedEventResponse } from '@ordermill/contracts';
+import { Table, Text } from '@mantine/core';
+import type { RefusedEventResponse } from '@ordermill/contracts/library';
 import { useQuery } from '@tanstack/react-query';
 import { type ReactNode, useState } from 'react';
-import { discardRefusedEvent, mostHeld, refusedEventsQuery, useOpsAction } from '../../api/operations.js';
-import { ConfirmDialog } from '../../components/dialog.js';
+import { discardRefusedEvent, mostHeld, refusedEventsQuery } from '../../api/operations.js';
 import { Panel } from '../../components/page.js';
-import { Actions, Rows, Subject } from './parts.js';
+import { ActionDialog, Actions, Rows, SmallButton, Subject } from './parts.js';
 import { counted, serviceTitle } from './words.js';
 
 /** Shown only while RabbitMQ refuses an event. */
@@ -33,32 +32,25 @@ export const RefusedEvents = (): ReactNode => {
             <Table.Td>{counted(event.waiting, 'event')}</Table.Td>
             <Table.Td>
               <Actions>
-                <Button size="compact-sm" variant="default" onClick={() => setChosen(event)}>
-                  Discard…
-                </Button>
+                <SmallButton onClick={() => setChosen(event)}>Discard…</SmallButton>
               </Actions>
             </Table.Td>
           </Table.Tr>
         ))}
       </Rows>
-      {chosen && <DiscardDialog event={chosen} onClose={() => setChosen(undefined)} />}
+      {chosen && (
+        <ActionDialog
+          title="Discard this event"
+          act="Discard"
+          failed="The event was not discarded"
+          isHarmful
+          send={discardRefusedEvent}
+          input={chosen}
+          onClose={() => setChosen(undefined)}
+        >
+          {`${chosen.type} of ${chosen.subject} is not tried again. Later events of the subject are published without it, and whatever waits for it, such as an order, stays stuck.`}
+        </ActionDialog>
+      )}
     </Panel>
-  );
-};
-
-const DiscardDialog = ({ event, onClose }: { readonly event: RefusedEventResponse; readonly onClose: () => void }): ReactNode => {
-  const discard = useOpsAction(discardRefusedEvent);
-  return (
-    <ConfirmDialog
-      title="Discard this event"
-      act="Discard"
-      failed="The event was not discarded"
-      isHarmful
-      action={discard}
-      onAct={() => discard.mutate(event, { onSuccess: onClose })}
-      onClose={onClose}
-    >
-      {`${event.type} of ${event.subject} is not tried again. Later events of the subject are published without it, and whatever waits for it, such as an order, stays stuck.`}
-    </ConfirmDialog>
   );
 };

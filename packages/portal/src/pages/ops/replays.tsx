@@ -1,5 +1,5 @@
-import { Button, Checkbox, Group, NativeSelect, Progress, Stack, Text, TextInput } from '@mantine/core';
-import type { ConsumerReplay } from '@ordermill/contracts';
+import { Checkbox, Group, Progress, Stack, Text, TextInput } from '@mantine/core';
+import type { ConsumerReplay } from '@ordermill/contracts/library';
 import { useQuery } from '@tanstack/react-query';
 import { type ReactNode, useState } from 'react';
 import {
@@ -9,12 +9,11 @@ import {
   stopConsumerReplay,
   useOpsAction,
 } from '../../api/operations.js';
-import { ConfirmDialog } from '../../components/dialog.js';
 import { Panel } from '../../components/page.js';
 import { RelativeTime } from '../../components/values.js';
 import { dateAndTime } from '../../format/dates.js';
-import { Actions } from './parts.js';
-import { namedServices, numeral, serviceTitle } from './words.js';
+import { ActionDialog, Actions, SelectField, SmallButton } from './parts.js';
+import { namedServices, numeral, serviceChoices, serviceTitle } from './words.js';
 
 interface ReplayProgressProps {
   readonly replay: Pick<ConsumerReplay, 'id' | 'status' | 'sent' | 'total' | 'error' | 'actor' | 'createdAt'>;
@@ -47,9 +46,9 @@ export const ReplayProgress = ({ replay, to, detail, onStop, children }: ReplayP
         </Text>
         {isRunning && (
           <Actions>
-            <Button size="compact-sm" variant="default" loading={stop.isPending} onClick={() => stop.mutate(id)}>
+            <SmallButton loading={stop.isPending} onClick={() => stop.mutate(id)}>
               Stop
-            </Button>
+            </SmallButton>
           </Actions>
         )}
       </Group>
@@ -102,9 +101,7 @@ export const ReplayButton = (props: ConsumerProps): ReactNode => {
   const [isOpen, setIsOpen] = useState(false);
   return (
     <Actions>
-      <Button size="compact-sm" variant="default" onClick={() => setIsOpen(true)}>
-        Replay…
-      </Button>
+      <SmallButton onClick={() => setIsOpen(true)}>Replay…</SmallButton>
       {isOpen && <ReplayDialog {...props} onClose={() => setIsOpen(false)} />}
     </Actions>
   );
@@ -120,26 +117,20 @@ const ReplayDialog = ({ consumer: to, patterns, onClose }: ConsumerProps & { rea
   const [typed, setTyped] = useState('');
   const [since, setSince] = useState(() => localTimeOf(new Date(Date.now() - 86_400_000)));
   const [force, setForce] = useState(false);
-  const start = useOpsAction(startConsumerReplay);
   const types = typed.split(/[\s,;]+/).filter(Boolean);
   return (
-    <ConfirmDialog
+    <ActionDialog
       title={`Replay events to the ${namedServices(to)}`}
       act="Replay"
       failed="The replay did not start"
-      action={start}
+      send={(time) => startConsumerReplay({ service, to, types, since: new Date(time).toISOString(), force })}
       isPossible={types.length > 0 && !Number.isNaN(Date.parse(since))}
-      onAct={() => start.mutate({ service, to, types, since: new Date(since).toISOString(), force }, { onSuccess: onClose })}
+      input={since}
       onClose={onClose}
     >
       <Stack gap="sm">
         <Text>Only this consumer gets them. It ignores events that it has handled.</Text>
-        <NativeSelect
-          label="Published by"
-          data={services.map((name) => ({ value: name, label: serviceTitle(name) }))}
-          value={service}
-          onChange={({ currentTarget }) => setService(currentTarget.value)}
-        />
+        <SelectField label="Published by" data={serviceChoices(services)} value={service} onChange={setService} />
         <TextInput
           label="Types"
           required
@@ -161,6 +152,6 @@ const ReplayDialog = ({ consumer: to, patterns, onClose }: ConsumerProps & { rea
           onChange={({ currentTarget }) => setForce(currentTarget.checked)}
         />
       </Stack>
-    </ConfirmDialog>
+    </ActionDialog>
   );
 };

@@ -1,13 +1,13 @@
-import { Card, Group, NativeSelect, Table, Text } from '@mantine/core';
-import type { RetryResponse } from '@ordermill/contracts';
+import { Card, Group, Table, Text } from '@mantine/core';
+import type { RetryResponse } from '@ordermill/contracts/library';
 import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import { consumersQuery, retriesQuery } from '../../api/operations.js';
 import { PageHeader } from '../../components/page.js';
 import { Pager, useAddressFilter, useCursor } from '../../components/pager.js';
-import { RelativeTime } from '../../components/values.js';
-import { Loaded, Notice, Rows, Subject, TextLink } from './parts.js';
-import { serviceTitle } from './words.js';
+import { RelativeTime, TextLink } from '../../components/values.js';
+import { Loaded, Notice, Rows, SelectField, Subject } from './parts.js';
+import { serviceChoices, serviceTitle } from './words.js';
 
 export const RetriesPage = (): ReactNode => {
   const { filter, choose } = useAddressFilter(['consumer']);
@@ -18,11 +18,11 @@ export const RetriesPage = (): ReactNode => {
     <>
       <PageHeader title="Retries" below="Events that have failed, and wait for another delivery." />
       <Group mb="md">
-        <NativeSelect
+        <SelectField
           label="Consumer"
-          data={[{ value: '', label: 'All consumers' }, ...consumers.map((name) => ({ value: name, label: serviceTitle(name) }))]}
+          data={[{ value: '', label: 'All consumers' }, ...serviceChoices(consumers)]}
           value={filter.consumer ?? ''}
-          onChange={({ currentTarget }) => choose({ consumer: currentTarget.value })}
+          onChange={(value) => choose({ consumer: value })}
         />
       </Group>
       <Loaded query={useQuery(retriesQuery({ ...filter, cursor }))} what="retries">

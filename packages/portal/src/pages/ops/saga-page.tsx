@@ -1,16 +1,15 @@
 import { Anchor, Button, Stack, Table, Text, TextInput, Timeline } from '@mantine/core';
-import type { SagaResponse } from '@ordermill/contracts';
+import type { SagaResponse } from '@ordermill/contracts/library';
 import { useQuery } from '@tanstack/react-query';
 import { type ReactNode, useState } from 'react';
 import { Link, useSearchParams } from 'react-router';
-import { failSaga, sagaQuery, useOpsAction } from '../../api/operations.js';
+import { failSaga, sagaQuery } from '../../api/operations.js';
 import { isNotFound, withQuery } from '../../api/request.js';
-import { ConfirmDialog } from '../../components/dialog.js';
 import { PageHeader, Panel } from '../../components/page.js';
-import { RelativeTime, StatusBadge } from '../../components/values.js';
+import { RelativeTime, StatusBadge, TextLink } from '../../components/values.js';
 import { dateAndTime } from '../../format/dates.js';
 import type { Tone } from '../../format/words.js';
-import { Actions, Fact, Loaded, Notice, Payload, TextLink } from './parts.js';
+import { ActionDialog, Actions, Fact, Loaded, Notice, Payload } from './parts.js';
 import { counted, journeyAddress, serviceTitle } from './words.js';
 
 /** A subject can be any text, so it is not a part of the path. */
@@ -122,25 +121,20 @@ const Details = ({ saga }: { readonly saga: SagaResponse }): ReactNode => {
 const FailButton = ({ saga: { consumer, subject, undo } }: { readonly saga: SagaResponse }): ReactNode => {
   const [isOpen, setOpen] = useState(false);
   const [reason, setReason] = useState('');
-  const fail = useOpsAction(failSaga);
-  const onClose = (): void => {
-    fail.reset();
-    setOpen(false);
-  };
   return (
     <Actions>
       <Button variant="default" onClick={() => setOpen(true)}>
         Fail…
       </Button>
       {isOpen && (
-        <ConfirmDialog
+        <ActionDialog
           title="Fail this saga"
           act="Fail saga"
           failed="The saga was not failed"
           isHarmful
-          action={fail}
-          onAct={() => fail.mutate({ consumer, subject, reason: reason.trim() }, { onSuccess: onClose })}
-          onClose={onClose}
+          send={failSaga}
+          input={{ consumer, subject, reason: reason.trim() }}
+          onClose={() => setOpen(false)}
         >
           <Text mb="sm" style={{ overflowWrap: 'anywhere' }}>
             The saga of {subject} ends, and publishes {undo.join(', ') || 'nothing'}. This cannot be undone.
@@ -152,7 +146,7 @@ const FailButton = ({ saga: { consumer, subject, undo } }: { readonly saga: Saga
             value={reason}
             onChange={({ currentTarget }) => setReason(currentTarget.value)}
           />
-        </ConfirmDialog>
+        </ActionDialog>
       )}
     </Actions>
   );

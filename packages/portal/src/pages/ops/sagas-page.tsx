@@ -1,5 +1,5 @@
-import { Anchor, Button, Card, Group, NativeSelect, Table, Text } from '@mantine/core';
-import type { SagaCount, SagaSummary } from '@ordermill/contracts';
+import { Anchor, Button, Card, Group, Table, Text } from '@mantine/core';
+import type { SagaCount, SagaSummary } from '@ordermill/contracts/library';
 import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import { Link, useNavigate } from 'react-router';
@@ -7,9 +7,9 @@ import { sagaCountsQuery, sagasQuery } from '../../api/operations.js';
 import { PageHeader } from '../../components/page.js';
 import { Pager, useAddressFilter, useCursor } from '../../components/pager.js';
 import { RelativeTime } from '../../components/values.js';
-import { Loaded, Notice, Rows, SearchField } from './parts.js';
+import { Loaded, Notice, Rows, SearchField, SelectField } from './parts.js';
 import { isRunning, sagaAddress, StepBadge } from './saga-page.js';
-import { numeral, serviceTitle } from './words.js';
+import { numeral, serviceChoices } from './words.js';
 
 /** The sagas of one name, by step and age. */
 export const SagasPage = (): ReactNode => (
@@ -39,17 +39,17 @@ const Chosen = ({ counts }: { readonly counts: readonly SagaCount[] }): ReactNod
   return (
     <>
       <Group>
-        <NativeSelect
+        <SelectField
           label="Saga"
-          data={names.map((value) => ({ value, label: serviceTitle(value) }))}
+          data={serviceChoices(names)}
           value={saga}
-          onChange={({ currentTarget }) => choose({ saga: currentTarget.value, step: '' })}
+          onChange={(value) => choose({ saga: value, step: '' })}
         />
-        <NativeSelect
+        <SelectField
           label="In its step for"
           data={ages}
           value={olderThanMs}
-          onChange={({ currentTarget }) => choose({ olderThanMs: currentTarget.value })}
+          onChange={(value) => choose({ olderThanMs: value })}
         />
         <SearchField label="Open a subject" value="" onSearch={(subject) => void navigate(sagaAddress(saga, subject))} />
       </Group>

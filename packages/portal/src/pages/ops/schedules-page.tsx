@@ -1,13 +1,12 @@
-import { Button, Card, Table, Text } from '@mantine/core';
-import type { ScheduleResponse } from '@ordermill/contracts';
+import { Card, Table, Text } from '@mantine/core';
+import type { ScheduleResponse } from '@ordermill/contracts/library';
 import { useQuery } from '@tanstack/react-query';
 import { type ReactNode, useState } from 'react';
-import { runSchedule, schedulesQuery, useOpsAction } from '../../api/operations.js';
-import { ConfirmDialog } from '../../components/dialog.js';
+import { runSchedule, schedulesQuery } from '../../api/operations.js';
 import { PageHeader } from '../../components/page.js';
 import { RelativeTime, StatusBadge } from '../../components/values.js';
 import type { Badge } from '../../format/words.js';
-import { Actions, Loaded, Notice, Rows } from './parts.js';
+import { ActionDialog, Actions, Loaded, Notice, Rows, SmallButton } from './parts.js';
 import { serviceTitle } from './words.js';
 
 /** The cron schedules of all services. */
@@ -27,7 +26,18 @@ export const SchedulesPage = (): ReactNode => {
           )
         }
       </Loaded>
-      {chosen && <RunDialog schedule={chosen} onClose={() => setChosen(undefined)} />}
+      {chosen && (
+        <ActionDialog
+          title={`Run ${chosen.name} now`}
+          act="Run now"
+          failed="The schedule was not run"
+          send={runSchedule}
+          input={chosen}
+          onClose={() => setChosen(undefined)}
+        >
+          It runs once more, and its planned runs stay.{chosen.paused && ' The run waits until its consumer is resumed.'}
+        </ActionDialog>
+      )}
     </>
   );
 };
@@ -72,9 +82,7 @@ const Schedules = ({ schedules, onRun }: SchedulesProps): ReactNode => (
             <Table.Td>
               {!dormant && (
                 <Actions>
-                  <Button size="compact-sm" variant="default" onClick={() => onRun(schedule)}>
-                    Run now…
-                  </Button>
+                  <SmallButton onClick={() => onRun(schedule)}>Run now…</SmallButton>
                 </Actions>
               )}
             </Table.Td>
@@ -90,20 +98,4 @@ const badgeOf = ({ dormant, running, paused, error }: ScheduleResponse): Badge =
   if (running) return { text: 'Running', tone: 'active' };
   if (paused) return { text: 'Paused', tone: 'waiting' };
   return error === null ? { text: 'Waiting', tone: 'good' } : { text: 'Failed', tone: 'bad' };
-};
-
-const RunDialog = ({ schedule, onClose }: { readonly schedule: ScheduleResponse; readonly onClose: () => void }): ReactNode => {
-  const run = useOpsAction(runSchedule);
-  return (
-    <ConfirmDialog
-      title={`Run ${schedule.name} now`}
-      act="Run now"
-      failed="The schedule was not run"
-      action={run}
-      onAct={() => run.mutate(schedule, { onSuccess: onClose })}
-      onClose={onClose}
-    >
-      It runs once more, and its planned runs stay.{schedule.paused && ' The run waits until its consumer is resumed.'}
-    </ConfirmDialog>
-  );
 };

@@ -1,14 +1,13 @@
-import { Button, Card, Group, NativeSelect, Table, Text } from '@mantine/core';
-import type { TimerResponse } from '@ordermill/contracts';
+import { Card, Group, Table, Text } from '@mantine/core';
+import type { TimerResponse } from '@ordermill/contracts/library';
 import { useQuery } from '@tanstack/react-query';
 import { type ReactNode, useState } from 'react';
-import { cancelTimer, runTimer, timersQuery, useOpsAction } from '../../api/operations.js';
-import { ConfirmDialog } from '../../components/dialog.js';
+import { cancelTimer, runTimer, timersQuery } from '../../api/operations.js';
 import { PageHeader } from '../../components/page.js';
 import { Pager, useAddressFilter, useCursor } from '../../components/pager.js';
 import { RelativeTime, StatusBadge } from '../../components/values.js';
 import type { Badge } from '../../format/words.js';
-import { Actions, Loaded, Notice, ServiceFilter, Subject } from './parts.js';
+import { ActionDialog, Actions, Loaded, Notice, Rows, SelectField, ServiceFilter, SmallButton, Subject } from './parts.js';
 import { counted, isNeverDue, serviceTitle } from './words.js';
 
 interface Choice {
@@ -26,14 +25,14 @@ export const TimersPage = () => {
       <PageHeader title="Timers" below="Scheduled work of the services, the next first." />
       <Group mb="md">
         <ServiceFilter value={filter.service} onChange={(service) => choose({ service })} />
-        <NativeSelect
+        <SelectField
           label="State"
           data={[
             { value: '', label: 'All timers' },
             { value: 'true', label: 'Failed' },
           ]}
           value={filter.failing ?? ''}
-          onChange={({ currentTarget }) => choose({ failing: currentTarget.value })}
+          onChange={(value) => choose({ failing: value })}
         />
       </Group>
       <Loaded query={useQuery(timersQuery({ ...filter, cursor }))} what="timers">
@@ -70,64 +69,44 @@ interface TimersProps {
 
 const Timers = ({ timers, onChoose }: TimersProps) => (
   <Card withBorder padding={0}>
-    <Table.ScrollContainer minWidth={820} type="native" tabIndex={0} role="group" aria-label="Timers">
-      <Table verticalSpacing="sm">
-        <Table.Thead>
-          <Table.Tr>
-            <Table.Th>Timer</Table.Th>
-            <Table.Th>Consumer</Table.Th>
-            <Table.Th>Subject</Table.Th>
-            <Table.Th>Due</Table.Th>
-            <Table.Th>State</Table.Th>
-            <Table.Th>Actions</Table.Th>
-          </Table.Tr>
-        </Table.Thead>
-        <Table.Tbody>
-          {timers.map((timer) => (
-            <Table.Tr key={`${timer.consumer ?? timer.service} ${timer.key}`}>
-              <Table.Td>
-                <strong>{timer.type}</strong>
-                {!timer.protected && (
-                  <Text size="sm" c="dimmed" style={{ overflowWrap: 'anywhere' }}>
-                    {timer.key}
-                  </Text>
-                )}
-                {timer.error !== null && <Text size="sm">{timer.error}</Text>}
-              </Table.Td>
-              <Table.Td>{serviceTitle(timer.consumer ?? timer.service)}</Table.Td>
-              <Table.Td>
-                <Subject value={timer.subject} />
-              </Table.Td>
-              <Table.Td>
-                {isNeverDue(timer.due) ? 'Never' : <RelativeTime value={timer.due} />}
-                {timer.cron && (
-                  <Text size="sm" c="dimmed">
-                    Repeats: {timer.cron.pattern} ({timer.cron.timeZone})
-                  </Text>
-                )}
-              </Table.Td>
-              <Table.Td>
-                <StatusBadge badge={timerBadge(timer, Date.now())} />
-              </Table.Td>
-              <Table.Td>
-                <Actions>
-                  {(!timer.protected || timer.failures > 0 || isNeverDue(timer.due)) && (
-                    <Button size="compact-sm" variant="default" onClick={() => onChoose({ timer, act: 'run' })}>
-                      Run now…
-                    </Button>
-                  )}
-                  {!timer.protected && (
-                    <Button size="compact-sm" variant="default" onClick={() => onChoose({ timer, act: 'cancel' })}>
-                      Cancel…
-                    </Button>
-                  )}
-                </Actions>
-              </Table.Td>
-            </Table.Tr>
-          ))}
-        </Table.Tbody>
-      </Table>
-    </Table.ScrollContainer>
+    <Rows label="Timers" head={['Timer', 'Consumer', 'Subject', 'Due', 'State', 'Actions']} minWidth={820}>
+      {timers.map((timer) => (
+        <Table.Tr key={`${timer.consumer ?? timer.service} ${timer.key}`}>
+          <Table.Td>
+            <strong>{timer.type}</strong>
+            {!timer.protected && (
+              <Text size="sm" c="dimmed" style={{ overflowWrap: 'anywhere' }}>
+                {timer.key}
+              </Text>
+            )}
+            {timer.error !== null && <Text size="sm">{timer.error}</Text>}
+          </Table.Td>
+          <Table.Td>{serviceTitle(timer.consumer ?? timer.service)}</Table.Td>
+          <Table.Td>
+            <Subject value={timer.subject} />
+          </Table.Td>
+          <Table.Td>
+            {isNeverDue(timer.due) ? 'Never' : <RelativeTime value={timer.due} />}
+            {timer.cron && (
+              <Text size="sm" c="dimmed">
+                Repeats: {timer.cron.pattern} ({timer.cron.timeZone})
+              </Text>
+            )}
+          </Table.Td>
+          <Table.Td>
+            <StatusBadge badge={timerBadge(timer, Date.now())} />
+          </Table.Td>
+          <Table.Td>
+            <Actions>
+              {(!timer.protected || timer.failures > 0 || isNeverDue(timer.due)) && (
+                <SmallButton onClick={() => onChoose({ timer, act: 'run' })}>Run now…</SmallButton>
+              )}
+              {!timer.protected && <SmallButton onClick={() => onChoose({ timer, act: 'cancel' })}>Cancel…</SmallButton>}
+            </Actions>
+          </Table.Td>
+        </Table.Tr>
+      ))}
+    </Rows>
   </Card>
 );
 
@@ -142,21 +121,11 @@ const dialogs = {
   },
 };
 
-const TimerDialog = ({ timer, act, onClose }: Choice & { readonly onClose: () => void }): ReactNode => {
-  const { send, ...words } = dialogs[act];
-  const action = useOpsAction(send);
-  return (
-    <ConfirmDialog
-      {...words}
-      isHarmful={act === 'cancel'}
-      action={action}
-      onAct={() => action.mutate(timer, { onSuccess: onClose })}
-      onClose={onClose}
-    >
-      {`${timer.type} of ${timer.subject} ${act === 'run' ? 'fires now, and not again at its time' : 'never fires. This cannot be undone'}.`}
-    </ConfirmDialog>
-  );
-};
+const TimerDialog = ({ timer, act, onClose }: Choice & { readonly onClose: () => void }): ReactNode => (
+  <ActionDialog {...dialogs[act]} isHarmful={act === 'cancel'} input={timer} onClose={onClose}>
+    {`${timer.type} of ${timer.subject} ${act === 'run' ? 'fires now, and not again at its time' : 'never fires. This cannot be undone'}.`}
+  </ActionDialog>
+);
 
 /** A due timer fires within moments. */
 const graceMs = 5_000;

@@ -3,6 +3,9 @@ import { type Badge, isUuid, orderName, sentence } from '../../format/words.js';
 /** `event-store` → `Event store`, `shipping.labels` → `Shipping › labels`. */
 export const serviceTitle = (name: string): string => sentence(name).replace('.', ' › ');
 
+/** The options of a list of services or consumers. */
+export const serviceChoices = (names: readonly string[]) => names.map((value) => ({ value, label: serviceTitle(value) }));
+
 const list = new Intl.ListFormat('en');
 
 /** `event store service`, `order service and payment service`: for sentences, after "the". */

@@ -4,7 +4,8 @@ import type { ReactNode } from 'react';
 import { useBreakableHandlers } from '../../api/demo.js';
 import { useSession } from '../../api/session.js';
 import { shopOrdersQuery } from '../../api/shop.js';
-import { Notice, TextLink } from '../ops/parts.js';
+import { TextLink } from '../../components/values.js';
+import { Notice } from '../ops/parts.js';
 
 /** Accounts without a password do not start in production, so a shop that has them is somebody's first try or their test system. */
 const useIsDevelopment = (): boolean => useSession().mode === 'static';

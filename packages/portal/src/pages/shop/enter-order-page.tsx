@@ -1,4 +1,4 @@
-import { ActionIcon, Alert, Anchor, Box, Button, Group, NativeSelect, Skeleton, Stack, Text } from '@mantine/core';
+import { Alert, Anchor, Box, Button, Group, Skeleton, Stack, Text } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
 import type { OrderResponse } from '@ordermill/contracts';
 import { useQuery } from '@tanstack/react-query';
@@ -7,7 +7,7 @@ import { Link, useNavigate, useSearchParams } from 'react-router';
 import { orderQuery, usePlaceOrder } from '../../api/orders.js';
 import { ApiProblem, isTransient } from '../../api/request.js';
 import { shopOrdersQuery } from '../../api/shop.js';
-import { Icon } from '../../components/icons.js';
+import { Icon, RemoveButton } from '../../components/icons.js';
 import { Failure } from '../../components/message.js';
 import { PageHeader, Panel } from '../../components/page.js';
 import { toast } from '../../components/toasts.js';
@@ -15,6 +15,7 @@ import { Money } from '../../components/values.js';
 import { currencyCodes, currencyLabel } from '../../format/currencies.js';
 import { isZero } from '../../format/money.js';
 import { orderName } from '../../format/words.js';
+import { SelectField } from '../ops/parts.js';
 import { addressFields } from './change-address.js';
 import { type Field, FieldInput, RequiredLegend } from './form-dialog.js';
 import { MetadataFields } from './metadata-fields.js';
@@ -275,14 +276,14 @@ const DetailFields = ({ entry, change, errorAt }: PartProps): ReactNode => (
         errorAt={errorAt}
         onChange={(name, text) => change({ [name]: text })}
       />
-      <NativeSelect
+      <SelectField
         label="Currency"
         flex="1 1 130px"
         data={currencyCodes.map((code) => ({ value: code, label: currencyLabel(code) }))}
         value={entry.currency}
-        onChange={({ currentTarget }) => change({ currency: currentTarget.value })}
+        onChange={(value) => change({ currency: value })}
       />
-      <NativeSelect
+      <SelectField
         label="Payment"
         flex="1 1 200px"
         data={[
@@ -290,7 +291,7 @@ const DetailFields = ({ entry, change, errorAt }: PartProps): ReactNode => (
           { value: 'auto', label: 'Apply the payment policy' },
         ]}
         value={entry.paymentMode}
-        onChange={({ currentTarget }) => change({ paymentMode: currentTarget.value as OrderEntry['paymentMode'] })}
+        onChange={(value) => change({ paymentMode: value as OrderEntry['paymentMode'] })}
       />
     </Group>
   </Panel>
@@ -330,24 +331,18 @@ const ItemFields = ({ entry: { items, currency }, change, errorAt }: PartProps):
               errorAt={errorAt}
               onChange={(name, text) => changeItem(item.key, { [name]: text })}
             />
-            <NativeSelect
+            <SelectField
               label="Kind"
               flex="1 1 130px"
               data={kindChoices}
               value={item.kind}
-              onChange={({ currentTarget }) => changeItem(item.key, { kind: currentTarget.value as ItemKind })}
+              onChange={(value) => changeItem(item.key, { kind: value as ItemKind })}
             />
-            <ActionIcon
-              variant="subtle"
-              color="gray"
-              size={36}
-              mt={24}
+            <RemoveButton
               aria-label={`Remove line ${index + 1}`}
               disabled={items.length === 1}
               onClick={() => change({ items: items.filter((other) => other !== item) })}
-            >
-              <Icon name="trash" />
-            </ActionIcon>
+            />
             <MetadataFields
               rows={item.metadata}
               errorAt={(path, label) => errorAt(`items.${index}.${path}`, label)}

@@ -1,10 +1,10 @@
-import { Anchor, Box, Stack, Text } from '@mantine/core';
+import { Box, Stack, Text } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
-import { Link } from 'react-router';
 import { isNotFound, withQuery } from '../../api/request.js';
 import { voucherQuery } from '../../api/shop.js';
 import { Panel } from '../../components/page.js';
+import { TextLink } from '../../components/values.js';
 import { Loaded } from '../ops/parts.js';
 import { VoucherItem } from './voucher-item.js';
 
@@ -25,9 +25,7 @@ export const FoundVoucher = ({ search = '' }: { readonly search: string | undefi
               {voucher.userId && (
                 <Text size="sm" style={{ overflowWrap: 'anywhere' }}>
                   It belongs to {voucher.userId}.{' '}
-                  <Anchor component={Link} to={withQuery('/shop/orders', { search: voucher.userId })} inherit underline="always">
-                    All their orders
-                  </Anchor>
+                  <TextLink to={withQuery('/shop/orders', { search: voucher.userId })}>All their orders</TextLink>
                 </Text>
               )}
             </>

@@ -12,7 +12,7 @@ import { Money } from '../../components/values.js';
 import { dateAndTime } from '../../format/dates.js';
 import { providerLabel } from '../../format/payments.js';
 import { calendarDay, mostDaysOfBooks, periodProblem } from '../../format/periods.js';
-import { Loaded } from '../ops/parts.js';
+import { Loaded, TableHead } from '../ops/parts.js';
 import { OrderLink } from './order-link.js';
 import { ExportButtons } from './period.js';
 import { signedSum } from './sums.js';
@@ -96,14 +96,10 @@ const EntryTable = ({ entries }: { readonly entries: readonly LedgerEntry[] }): 
   return (
     <Paper withBorder style={{ overflow: 'hidden' }}>
       <Table aria-label="Ledger, oldest first" verticalSpacing="sm" horizontalSpacing="sm">
-        <Table.Thead>
-          <Table.Tr>
-            <Table.Th>Movement</Table.Th>
-            <Table.Th>Order</Table.Th>
-            {!isNarrow && <Table.Th>Transfer, or id at the payment gateway</Table.Th>}
-            <Table.Th ta="right">Amount</Table.Th>
-          </Table.Tr>
-        </Table.Thead>
+        <TableHead
+          head={['Movement', 'Order', ...(isNarrow ? [] : ['Transfer, or id at the payment gateway']), 'Amount']}
+          numeric={['Amount']}
+        />
         <Table.Tbody>
           {entries.map(({ id, time, orderId, kind, amount, currency, gatewayId, reference, provider }) => (
             <Table.Tr key={id}>

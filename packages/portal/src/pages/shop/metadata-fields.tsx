@@ -1,7 +1,7 @@
-import { ActionIcon, Button, Group, Stack, Text, Textarea, TextInput } from '@mantine/core';
+import { Button, Group, Stack, Text, Textarea, TextInput } from '@mantine/core';
 import { type ReactNode, useRef } from 'react';
 import { flushSync } from 'react-dom';
-import { Icon } from '../../components/icons.js';
+import { RemoveButton } from '../../components/icons.js';
 import { type MetadataRow, readKey } from './metadata-entry.js';
 
 interface MetadataFieldsProps {
@@ -50,16 +50,7 @@ export const MetadataFields = ({ rows, errorAt, onChange }: MetadataFieldsProps)
             errorProps={{ role: 'alert' }}
             onChange={({ currentTarget }) => replace({ ...row, value: currentTarget.value })}
           />
-          <ActionIcon
-            variant="subtle"
-            color="gray"
-            size={36}
-            mt={24}
-            aria-label={`Remove metadata ${index + 1}`}
-            onClick={() => remove(row)}
-          >
-            <Icon name="trash" />
-          </ActionIcon>
+          <RemoveButton aria-label={`Remove metadata ${index + 1}`} onClick={() => remove(row)} />
         </Group>
       ))}
       {problem && (

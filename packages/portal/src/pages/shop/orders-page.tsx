@@ -1,4 +1,4 @@
-import { Button, Group, NativeSelect, Paper, Table, Text } from '@mantine/core';
+import { Button, Group, Paper, Table, Text } from '@mantine/core';
 import type { OrderResponse } from '@ordermill/contracts';
 import { useQuery } from '@tanstack/react-query';
 import { type ReactNode, useState } from 'react';
@@ -16,7 +16,7 @@ import { periodProblem } from '../../format/periods.js';
 import { isZero, moneyBackOf } from '../../format/money.js';
 import { openPaymentFilters, paymentBadge, paymentStatuses } from '../../format/payments.js';
 import { type Badge, choicesOf, orderBadge, orderStatuses, orderTitle } from '../../format/words.js';
-import { Loaded, SearchField } from '../ops/parts.js';
+import { Loaded, SearchField, SelectField } from '../ops/parts.js';
 import { DemoHint } from './demo-hint.js';
 import { FoundVoucher } from './found-voucher.js';
 import { OrderLink } from './order-link.js';
@@ -131,7 +131,7 @@ const FilterFields = (): ReactNode => {
     choose({ payment: value, ...(known(openPaymentFilters, value) && { search: '', number: '', userId: '', status: '' }) });
   return (
     <>
-      <NativeSelect
+      <SelectField
         label="Status"
         data={[
           ...choicesOf('Any', orderStatuses),
@@ -140,14 +140,14 @@ const FilterFields = (): ReactNode => {
         ]}
         value={status}
         flex="1 1 170px"
-        onChange={({ currentTarget }) => choose({ status: currentTarget.value, ...(open && { payment: '' }) })}
+        onChange={(value) => choose({ status: value, ...(open && { payment: '' }) })}
       />
-      <NativeSelect
+      <SelectField
         label="Payment"
         data={choicesOf('Any', { ...paymentStatuses, ...openPaymentFilters })}
         value={payment}
         flex="1 1 130px"
-        onChange={({ currentTarget }) => choosePayment(currentTarget.value)}
+        onChange={choosePayment}
       />
       <PeriodFields from={from} to={to} problem={problem} onChoose={choose} />
     </>

@@ -1,4 +1,4 @@
-import { Anchor, Box, Group, NativeSelect, Table, Text } from '@mantine/core';
+import { Anchor, Box, Group, Table, Text } from '@mantine/core';
 import type { PaymentTotal } from '@ordermill/contracts';
 import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
@@ -11,7 +11,7 @@ import { Money } from '../../components/values.js';
 import { dateOnly } from '../../format/dates.js';
 import { calendarDay, daysOf, mostDaysOfBooks, periodProblem } from '../../format/periods.js';
 import { showMoney } from '../../format/money.js';
-import { Loaded } from '../ops/parts.js';
+import { Loaded, SelectField } from '../ops/parts.js';
 import { counted } from '../ops/words.js';
 import { sumDays, type SumName, sumNames, type Sums } from './sums.js';
 
@@ -44,11 +44,11 @@ export const TotalsPanel = ({ now }: { readonly now: number }): ReactNode => {
       title="Money by day"
       aside={
         currencies.length > 1 && (
-          <NativeSelect
+          <SelectField
             aria-label="Currency"
             data={currencies}
             value={currency}
-            onChange={({ currentTarget }) => choose({ currency: currentTarget.value })}
+            onChange={(value) => choose({ currency: value })}
           />
         )
       }

@@ -1,4 +1,4 @@
-import { Box, Group, NativeSelect, Paper, Stack, Table, Text } from '@mantine/core';
+import { Box, Group, Paper, Stack, Table, Text } from '@mantine/core';
 import type { CustomerVoucher } from '@ordermill/contracts';
 import { useQuery } from '@tanstack/react-query';
 import { type ReactNode, useRef } from 'react';
@@ -7,10 +7,10 @@ import { allVouchersQuery } from '../../api/shop.js';
 import { Message } from '../../components/message.js';
 import { PageHeader, useIsNarrow } from '../../components/page.js';
 import { Pager, useAddressFilter, useCursor } from '../../components/pager.js';
-import { Money, StatusBadge } from '../../components/values.js';
+import { Money, StatusBadge, TextLink } from '../../components/values.js';
 import { dateOnly } from '../../format/dates.js';
 import { choicesOf, isErased, voucherBadge, voucherStatuses } from '../../format/words.js';
-import { Loaded, SearchField, TextLink } from '../ops/parts.js';
+import { Loaded, SearchField, SelectField, TableHead } from '../ops/parts.js';
 import { CustomerChoice, useCustomerSearch, useLatestOrder } from './customer-choice.js';
 import { readVoucherCode } from './found-voucher.js';
 import { OrderLink } from './order-link.js';
@@ -52,12 +52,12 @@ export const VouchersPage = (): ReactNode => {
           value={search}
           onSearch={(typed) => choose({ search: typed })}
         />
-        <NativeSelect
+        <SelectField
           label="Status"
           data={statusChoices}
           value={status}
           flex="1 1 130px"
-          onChange={({ currentTarget }) => choose({ status: currentTarget.value })}
+          onChange={(value) => choose({ status: value })}
         />
       </Group>
       {search && (
@@ -103,14 +103,7 @@ const VoucherList = ({ vouchers }: ListProps): ReactNode => (
 const VoucherTable = ({ vouchers }: ListProps): ReactNode => (
   <Paper withBorder style={{ overflow: 'hidden' }}>
     <Table aria-label={listLabel} verticalSpacing="sm" horizontalSpacing="sm" highlightOnHover>
-      <Table.Thead>
-        <Table.Tr>
-          {['Code', 'Customer', 'From', 'Status'].map((title) => (
-            <Table.Th key={title}>{title}</Table.Th>
-          ))}
-          <Table.Th ta="right">Value</Table.Th>
-        </Table.Tr>
-      </Table.Thead>
+      <TableHead head={['Code', 'Customer', 'From', 'Status', 'Value']} numeric={['Value']} />
       <Table.Tbody>
         {vouchers.map((voucher) => (
           <VoucherRow key={voucher.code} voucher={voucher} />

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import type { HeldSubjectResponse, SystemProblem } from '@ordermill/contracts';
+import type { HeldSubjectResponse, SystemProblem } from '@ordermill/contracts/library';
 import { until } from '@ordermill/testbed';
 import { expect, goTo, signIn, skipWithoutBrowser, type Visit, visit } from '../../support/browser.js';
 import { apiOf, customerOf } from '../../support/customer.js';
