@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
-import { type ActivityResponse, operations as documented, type RedriveJob } from '@ordermill/contracts';
+import { operations as documented } from '@ordermill/contracts';
 import { crashTestOperations, userOperations } from '@ordermill/contracts/internal';
+import type { ActivityResponse, RedriveJob } from '@ordermill/contracts/library';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { DeadLetterActions } from '../src/dead-letters/actions.js';

@@ -22,7 +22,7 @@ export {
   replayResponse,
   type ReplayResponse,
 } from './api/events.js';
-export { linksResponse, type LinksResponse, liveResponse, readyResponse, type ReadyResponse } from './api/health.js';
+export { linksResponse, type LinksResponse, liveResponse, readyResponse } from './api/health.js';
 export { operations } from './api/index.js';
 export {
   cancellationResponse,
@@ -127,132 +127,57 @@ export type { RejectionReason } from './events/voucher.js';
 export {
   consumerList,
   consumerResponse,
-  type ConsumerResponse,
   heldSubject,
   heldSubjectList,
-  type HeldSubjectResponse,
   refusedEvent,
   refusedEventList,
-  type RefusedEventResponse,
 } from './library/console/consumers.js';
-export { scheduleList, scheduleResponse, type ScheduleResponse } from './library/console/controls.js';
+export { scheduleList, scheduleResponse } from './library/console/controls.js';
 export {
-  type DeadLetterConditions,
   deadLetterFilter,
   deadLetterGroup,
-  type DeadLetterGroup,
   deadLetterGroups,
   deadLetterListQuery,
-  type DeadLetterListQuery,
   deadLetterPage,
   deadLetterResponse,
-  type DeadLetterResponse,
   deadLetterSummary,
-  type DeadLetterSummaryResponse,
   discardManyBody,
-  type DiscardManyBody,
   discardManyResponse,
-  type DiscardManyResponse,
   redriveJob,
-  type RedriveJob,
   redriveJobBody,
-  type RedriveJobBody,
   redriveJobs,
   redriveManyBody,
-  type RedriveManyBody,
   redriveManyResponse,
-  type RedriveManyResponse,
   redriveOneBody,
-  type RedriveOneBody,
 } from './library/console/dead-letters.js';
-export {
-  type CancelJobBody,
-  jobList,
-  type JobList,
-  jobResponse,
-  type JobResponse,
-  type JobsQuery,
-} from './library/console/jobs.js';
-export {
-  delivery,
-  type DeliveryResponse,
-  deliveryStatus,
-  type DeliveryStatus,
-  firedTimer,
-  type FiredTimerResponse,
-  journeyEvent,
-  type JourneyEvent,
-  journeyResponse,
-  type JourneyResponse,
-} from './library/console/journeys.js';
-export {
-  type AcceptLossBody,
-  acceptLossResponse,
-  type AcceptLossResponse,
-  type LostEvent,
-  lostEventList,
-  type LostEventList,
-  type LostEventQuery,
-  type ResendLostBody,
-  resendLostResponse,
-  type ResendLostResponse,
-} from './library/console/lost-events.js';
-export {
-  consumerReplay,
-  type ConsumerReplay,
-  consumerReplayBody,
-  type ConsumerReplayBody,
-  consumerReplayList,
-} from './library/console/replays.js';
-export { retryPage, type RetryQuery, retryResponse, type RetryResponse } from './library/console/retries.js';
-export {
-  type SagaCount,
-  sagaCountList,
-  sagaPage,
-  sagaResponse,
-  type SagaResponse,
-  sagaSummary,
-  type SagaSummary,
-} from './library/console/sagas.js';
-export {
-  type Outage,
-  type ServiceStatus,
-  type StatusProblem,
-  statusResponse,
-  type StatusResponse,
-} from './library/console/status.js';
+export { jobList, jobResponse } from './library/console/jobs.js';
+export { delivery, deliveryStatus, firedTimer, journeyEvent, journeyResponse } from './library/console/journeys.js';
+export { acceptLossResponse, lostEventList, resendLostResponse } from './library/console/lost-events.js';
+export { consumerReplay, consumerReplayBody, consumerReplayList } from './library/console/replays.js';
+export { retryPage, retryResponse } from './library/console/retries.js';
+export { sagaCountList, sagaPage, sagaResponse, sagaSummary } from './library/console/sagas.js';
+export { statusResponse } from './library/console/status.js';
 export {
   activityBucket,
-  type ActivityBucketResponse,
   activityList,
   activityResponse,
-  type ActivityResponse,
   auditEntry,
-  type AuditEntry,
   auditPage,
   consoleResponse,
-  type ConsoleResponse,
   crashTest,
-  type CrashTest,
   projectionList,
   projectionResponse,
-  type ProjectionResponse,
   queueList,
   queueResponse,
-  type QueueResponse,
   rebuildResponse,
   relayList,
   relayResponse,
-  type RelayResponse,
   systemProblem,
-  type SystemProblem,
   systemProblemList,
   systemQuery,
   timerPage,
   timerResponse,
-  type TimerResponse,
   timerTotals,
-  type TimerTotals,
 } from './library/console/system.js';
 export type { Page } from './library/fields.js';
 export { type EventEnvelope, type HistoryEntry, historyEntry } from './library/history.js';

@@ -23,7 +23,7 @@ export { userOperations } from './api/users.js';
 export { cleanVoucherCode, voucherCalls, voucherOperations, voucherReportOperations } from './api/vouchers.js';
 export { approvalEventsOf } from './events/approval.js';
 export type { ConsumedBy } from './events/catalog.js';
-export { archiveService, awaitEveryService, forEveryService, serviceNames, servicePaths } from './events/definition.js';
+export { archiveService, forEveryService, serviceNames, servicePaths } from './events/definition.js';
 export { listMarkedFields, notPersonal, personal } from './events/personal.js';
 export { judgeStatus } from './library/console/judge-status.js';
 export { crashTestOperations, systemOperations } from './library/console/system.js';

@@ -1,13 +1,6 @@
-import {
-  type LinksResponse,
-  linksResponse,
-  readyResponse,
-  type StatusProblem,
-  statusResponse,
-  type SystemProblem,
-  systemProblemList,
-} from '@ordermill/contracts';
+import { type LinksResponse, linksResponse, readyResponse } from '@ordermill/contracts';
 import { judgeStatus, serviceNames, servicePaths } from '@ordermill/contracts/internal';
+import { type StatusProblem, statusResponse, type SystemProblem, systemProblemList } from '@ordermill/contracts/library';
 import { DomainError, isError } from '@ordermill/kernel';
 import type { AppMiddleware } from '@ordermill/service-kit';
 import { explainFailure, runChecks } from '@ordermill/service-kit/internal';
@@ -127,7 +120,7 @@ const checkSignIn = async (service: string, { place, askAsAdmin }: Replica): Pro
 };
 
 /**
- * For a replica that does not check its links: it is starting or stopping, is of an earlier release, or was not built with Ordermill. A replica
+ * For a replica that does not check its links: it is starting or stopping, or was not built with Ordermill. A replica
  * that `wasUnavailable` for that check counts as starting, because by now it may say only that it has not attached to its queues.
  */
 const judgeReadiness = (

@@ -1,5 +1,5 @@
-import type { StatusResponse, SystemProblem } from '@ordermill/contracts';
 import { judgeStatus } from '@ordermill/contracts/internal';
+import type { StatusResponse, SystemProblem } from '@ordermill/contracts/library';
 import { createLogger } from '@ordermill/service-kit';
 import { expect } from 'chai';
 import sinon from 'sinon';

@@ -1,4 +1,4 @@
-import type { JourneyResponse, StatusResponse } from '@ordermill/contracts';
+import type { JourneyResponse, StatusResponse } from '@ordermill/contracts/library';
 import { parseCommand, runCommand, schemaVersions } from '@ordermill/eventing/internal';
 import { createEmptyDatabase } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';

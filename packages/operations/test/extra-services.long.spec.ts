@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
-import type { JourneyResponse } from '@ordermill/contracts';
 import { serviceNames } from '@ordermill/contracts/internal';
+import type { JourneyResponse } from '@ordermill/contracts/library';
 import { createEventing, type Eventing, PermanentError } from '@ordermill/eventing';
 import { fromPg } from '@ordermill/eventing/pg';
 import { createEmptyDatabase, testServerUrl } from '@ordermill/testbed/eventing';

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import type { AuditEntry, JourneyResponse, SystemProblem } from '@ordermill/contracts';
+import type { AuditEntry, JourneyResponse, SystemProblem } from '@ordermill/contracts/library';
 import { eventStoreModule } from '@ordermill/event-store-core';
 import { createEmptyDatabase } from '@ordermill/testbed/eventing';
 import { orderModule } from '@ordermill/order-core';

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { ServiceDatabase } from '@ordermill/console/internal';
-import type { TimerResponse } from '@ordermill/contracts';
+import type { TimerResponse } from '@ordermill/contracts/library';
 import { createEventing, type Eventing } from '@ordermill/eventing';
 import { fromPg } from '@ordermill/eventing/pg';
 import { createEmptyDatabase } from '@ordermill/testbed/eventing';

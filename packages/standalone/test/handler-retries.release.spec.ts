@@ -1,4 +1,4 @@
-import type { QueueResponse } from '@ordermill/contracts';
+import type { QueueResponse } from '@ordermill/contracts/library';
 import { withChannel } from '@ordermill/testbed/eventing';
 import { mainOf, startProgram, until } from '@ordermill/testbed';
 import { expect } from 'chai';

@@ -1,5 +1,5 @@
 import type { ServiceName } from '@ordermill/contracts';
-import { awaitEveryService } from '@ordermill/contracts/internal';
+import { serviceNames } from '@ordermill/contracts/internal';
 import { TcpProxy, urlThrough } from '@ordermill/testbed/eventing';
 import { type Environment, type Exit, type Servers, startServers, System } from '@ordermill/testbed';
 import { createSharedDatabase } from './stored-state.js';
@@ -29,14 +29,19 @@ export interface ChaosSystem {
   readonly stop: () => Promise<void>;
 }
 
+const startProxies = async (port: number): Promise<Record<ServiceName, TcpProxy>> => {
+  const entries = await Promise.all(serviceNames.map(async (name) => [name, await TcpProxy.listen(port)] as const));
+  return Object.fromEntries(entries) as Record<ServiceName, TcpProxy>;
+};
+
 /** Resolves when all processes are ready. When it rejects, nothing is left running. */
 export const startChaosSystem = async (options: ChaosSystemOptions): Promise<ChaosSystem> => {
   const { directory, users, env, isShared, onUnexpectedEnd, signal } = options;
   const servers = await startServers(directory);
   const { database, broker } = servers;
   const proxies = {
-    broker: await awaitEveryService(() => TcpProxy.listen(broker.port)),
-    database: await awaitEveryService(() => TcpProxy.listen(database.port)),
+    broker: await startProxies(broker.port),
+    database: await startProxies(database.port),
   };
   const stopServers = async (): Promise<void> => {
     await Promise.all(Object.values(proxies).flatMap((each) => Object.values(each).map((proxy) => proxy.close())));

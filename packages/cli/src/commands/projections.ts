@@ -12,8 +12,8 @@ import {
   timeText,
   warn,
 } from '@ordermill/console/cli';
-import { projectionList, type ProjectionResponse, projectionResponse } from '@ordermill/contracts';
 import { systemOperations } from '@ordermill/contracts/internal';
+import { projectionList, type ProjectionResponse, projectionResponse } from '@ordermill/contracts/library';
 import type { Command } from 'commander';
 
 interface ProjectionOptions {

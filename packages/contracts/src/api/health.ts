@@ -10,8 +10,6 @@ export const readyResponse = z.object({
   checks: z.record(z.string(), z.string().meta({ examples: ['ok'] })),
 });
 
-export type ReadyResponse = z.infer<typeof readyResponse>;
-
 /** What one replica has just found wrong with its database and its broker. */
 export const linksResponse = z.object({
   service: textLike('order'),

@@ -18,14 +18,6 @@ export const serviceNames = Object.keys(servicePaths) as [ServiceName, ...Servic
 export const forEveryService = <Entry>(entryOf: (service: ServiceName) => Entry): Record<ServiceName, Entry> =>
   Object.fromEntries(serviceNames.map((service) => [service, entryOf(service)])) as Record<ServiceName, Entry>;
 
-/** As `forEveryService`, for promises. Rejects with the first error. */
-export const awaitEveryService = async <Entry>(
-  entryOf: (service: ServiceName) => Promise<Entry>,
-): Promise<Record<ServiceName, Entry>> => {
-  const entries = new Map(await Promise.all(serviceNames.map(async (name) => [name, await entryOf(name)] as const)));
-  return Object.fromEntries(entries) as Record<ServiceName, Entry>;
-};
-
 /** Stores every event, also of unknown types. No event lists it as a consumer. */
 export const archiveService = 'event-store' satisfies ServiceName;
 

@@ -1,5 +1,5 @@
 import type { ServiceDatabase } from '@ordermill/console/internal';
-import { orderNumberOf, type SystemProblem } from '@ordermill/contracts';
+import { orderNumberOf, type SystemProblem } from '@ordermill/contracts/library';
 import { listUnapprovedOrders } from '@ordermill/order-core/operations';
 
 /** The portal's page Today uses the same limit. */

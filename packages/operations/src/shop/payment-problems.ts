@@ -1,6 +1,7 @@
 import type { ServiceDatabase } from '@ordermill/console/internal';
-import { orderNumberOf, type PaymentCase, type SystemProblem } from '@ordermill/contracts';
+import type { PaymentCase } from '@ordermill/contracts';
 import { endedDisputeCases, manualRefund, unbalancedCase, undecidedCase } from '@ordermill/contracts/internal';
+import { orderNumberOf, type SystemProblem } from '@ordermill/contracts/library';
 import {
   hasRefusedPage,
   type KeyRefusal,

@@ -1,7 +1,7 @@
 import { type ConsoleOptions, OperationsConsole, RabbitMqBroker } from '@ordermill/console';
 import { anyApplication, type Extend, mountGuarded, type ServiceDatabase, type Sources } from '@ordermill/console/internal';
-import type { CrashTest, SystemProblem } from '@ordermill/contracts';
 import { crashTestOperations, userOperations } from '@ordermill/contracts/internal';
+import type { CrashTest, SystemProblem } from '@ordermill/contracts/library';
 import { DomainError } from '@ordermill/kernel';
 import type { AppMiddleware } from '@ordermill/service-kit';
 import { mount } from '@ordermill/service-kit/internal';

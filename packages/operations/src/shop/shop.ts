@@ -1,6 +1,7 @@
 import type { Application, KnownEvent, ServiceDatabase } from '@ordermill/console/internal';
-import { catalog, type OrderStatus, type SystemProblem } from '@ordermill/contracts';
+import { catalog, type OrderStatus } from '@ordermill/contracts';
 import { approvalEventsOf, archiveService, orderStatusAfter, serviceNames } from '@ordermill/contracts/internal';
+import type { SystemProblem } from '@ordermill/contracts/library';
 import {
   type Catalog,
   type CloudEvent,

@@ -1,10 +1,5 @@
-import {
-  type DeadLetterSummaryResponse,
-  type GrantedVoucherResponse,
-  orderNumberOf,
-  type OrderResponse,
-  type Page,
-} from '@ordermill/contracts';
+import type { GrantedVoucherResponse, OrderResponse } from '@ordermill/contracts';
+import { type DeadLetterSummaryResponse, orderNumberOf, type Page } from '@ordermill/contracts/library';
 import { dayMs } from '@ordermill/service-kit';
 import type { DemoCalendar } from './calendar.js';
 import { type Actors, SampleOrder } from './sample-order.js';

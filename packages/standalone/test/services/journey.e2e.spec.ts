@@ -1,4 +1,4 @@
-import type { DeliveryResponse, JourneyResponse } from '@ordermill/contracts';
+import type { DeliveryResponse, JourneyResponse } from '@ordermill/contracts/library';
 import { isSharedLayout, until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { cleanUp } from '../support/clean-up.js';

@@ -1,4 +1,4 @@
-import type { QueueResponse } from '@ordermill/contracts';
+import type { QueueResponse } from '@ordermill/contracts/library';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { cleanUp } from './clean-up.js';

@@ -1,4 +1,5 @@
-import type { DeadLetterSummaryResponse, Page, VoucherResponse } from '@ordermill/contracts';
+import type { VoucherResponse } from '@ordermill/contracts';
+import type { DeadLetterSummaryResponse, Page } from '@ordermill/contracts/library';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import type { Client } from './client.js';

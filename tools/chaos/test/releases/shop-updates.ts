@@ -1,4 +1,4 @@
-import type { ProjectionResponse } from '@ordermill/contracts';
+import type { ProjectionResponse } from '@ordermill/contracts/library';
 import { eventually, repository } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { checkServices, type Finding } from '../../src/checks.js';

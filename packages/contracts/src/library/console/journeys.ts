@@ -57,7 +57,6 @@ export const journeyResponse = z.object({
   unavailable: z.array(z.string()).default([]),
 });
 
-export type DeliveryStatus = z.infer<typeof deliveryStatus>;
 export type DeliveryResponse = z.infer<typeof delivery>;
 export type FiredTimerResponse = z.infer<typeof firedTimer>;
 export type JourneyEvent = z.infer<typeof journeyEvent>;
