@@ -42,7 +42,7 @@ export const placeOrderBody = z
   })
   .meta({ anyOf: [{ required: ['amount'] }, { required: ['items'] }] });
 
-// The progress of items and orders is optional, because replicas of 0.2.0, and the responses that they stored, lack it.
+// The progress of items and orders is optional, because the responses that 0.2.0 stored for idempotency keys lack it.
 const itemResponse = orderItem.omit({ isDiscount: true, kind: true }).extend({
   price: code.regex(/^-?\d{1,15}(\.\d{1,4})?$/).meta({ description: 'Negative for a discount.', examples: ['207.00'] }),
   sku: codeLike('TEA-100').nullable().default(null),
@@ -217,6 +217,12 @@ const params = z.object({ id: orderIdParam });
 const order = { body: orderResponse, headers: ['ETag'] } as const;
 const fulfilmentStep = { access: 'admin', alsoFor: ['warehouse'], params, body: shipmentInput, bodyOptional: true } as const;
 
+const unknownOrder = {
+  summary: 'An unknown order, or one of another customer',
+  params: { id: exampleIds.unknownOrder },
+  leadsTo: 'order_not_found',
+} as const;
+
 export const orderOperations = {
   placeOrder: defineOperation({
     method: 'post',
@@ -343,11 +349,7 @@ export const orderOperations = {
         headers: { 'If-None-Match': '"1"' },
         leadsTo: 304,
       },
-      unknown: {
-        summary: 'An unknown order, or one of another customer',
-        params: { id: exampleIds.unknownOrder },
-        leadsTo: 'order_not_found',
-      },
+      unknown: unknownOrder,
     },
   }),
 
@@ -377,11 +379,7 @@ export const orderOperations = {
     problems: ['order_not_found'],
     examples: {
       yours: { summary: 'Your order', params: { id: exampleIds.openOrder }, leadsTo: 200 },
-      unknown: {
-        summary: 'An unknown order, or one of another customer',
-        params: { id: exampleIds.unknownOrder },
-        leadsTo: 'order_not_found',
-      },
+      unknown: unknownOrder,
     },
   }),
 

@@ -220,7 +220,10 @@ const { openOrder, deliveredOrder, unknownOrder } = exampleIds;
 
 const params = z.object({ orderId: orderIdParam });
 
-const cardOf = (number: string, expiry = '12/34') => ({ creditCardDetails: { number, cvt: '123', expiry } });
+const payingWith = (number: string, expiry = '12/34') => ({
+  params: { orderId: openOrder },
+  body: { creditCardDetails: { number, cvt: '123', expiry } },
+});
 
 export const paymentOperations = {
   listPayments: defineOperation({
@@ -287,48 +290,18 @@ export const paymentOperations = {
     ],
     temporaryProblems: ['payment_not_found'],
     examples: {
-      declined: {
-        summary: 'A declined card',
-        params: { orderId: openOrder },
-        body: cardOf('4000000000000002'),
-        leadsTo: 'card_declined',
-      },
-      insufficientFunds: {
-        summary: 'A card without funds',
-        params: { orderId: openOrder },
-        body: cardOf('4000000000009995'),
-        leadsTo: 'insufficient_funds',
-      },
-      expired: {
-        summary: 'An expired card',
-        params: { orderId: openOrder },
-        body: cardOf('4242424242424242', '1/2020'),
-        leadsTo: 'expired_card',
-      },
-      mistyped: {
-        summary: 'A wrong digit',
-        params: { orderId: openOrder },
-        body: cardOf('4242424242424241'),
-        leadsTo: 'incorrect_number',
-      },
-      short: {
-        summary: 'A number that is too short',
-        params: { orderId: openOrder },
-        body: cardOf('42'),
-        leadsTo: 'invalid_request',
-      },
+      declined: { summary: 'A declined card', ...payingWith('4000000000000002'), leadsTo: 'card_declined' },
+      insufficientFunds: { summary: 'A card without funds', ...payingWith('4000000000009995'), leadsTo: 'insufficient_funds' },
+      expired: { summary: 'An expired card', ...payingWith('4242424242424242', '1/2020'), leadsTo: 'expired_card' },
+      mistyped: { summary: 'A wrong digit', ...payingWith('4242424242424241'), leadsTo: 'incorrect_number' },
+      short: { summary: 'A number that is too short', ...payingWith('42'), leadsTo: 'invalid_request' },
       paid: {
         summary: 'A paid order',
+        ...payingWith('4242424242424242'),
         params: { orderId: deliveredOrder },
-        body: cardOf('4242424242424242'),
         leadsTo: 'already_paid',
       },
-      pays: {
-        summary: 'A valid card',
-        params: { orderId: openOrder },
-        body: cardOf('4242 4242 4242 4242'),
-        leadsTo: 200,
-      },
+      pays: { summary: 'A valid card', ...payingWith('4242 4242 4242 4242'), leadsTo: 200 },
     },
   }),
 
