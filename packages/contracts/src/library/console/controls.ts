@@ -53,7 +53,7 @@ export const controlOperations = {
     }),
     bodyOptional: true,
     responses: { 204: { description: 'The consumer is paused.' } },
-    problems: ['consumer_not_found', 'consumer_not_running', 'invalid_id', 'read_only'],
+    problems: ['consumer_not_found', 'invalid_id', 'read_only'],
     examples: { unknown: unknownConsumer },
   }),
 
@@ -102,7 +102,7 @@ export const controlOperations = {
     description: 'Also starts a stopped timer again. Timers of the shop’s services run only at their time, or after a failure.',
     body: timer,
     responses: { 204: { description: 'The timer is due.' } },
-    problems: ['timer_not_found', 'timer_protected', 'consumer_not_running', 'read_only'],
+    problems: ['timer_not_found', 'timer_protected', 'read_only'],
     examples: { unknown: unknownTimer },
   }),
 
@@ -113,7 +113,7 @@ export const controlOperations = {
     description: 'Timers of the shop’s services and of sagas cannot be cancelled.',
     body: timer,
     responses: { 204: { description: 'The timer does not fire.' } },
-    problems: ['timer_not_found', 'timer_protected', 'consumer_not_running', 'read_only'],
+    problems: ['timer_not_found', 'timer_protected', 'read_only'],
     examples: { unknown: unknownTimer },
   }),
 } as const;

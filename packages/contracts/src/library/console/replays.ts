@@ -64,7 +64,7 @@ export const consumerReplayOperations = {
       'An instance of the service sends them, while the consumer’s queue is short. The consumer ignores events that its inbox knows.',
     body: consumerReplayBody,
     responses: { 202: { ...state, headers: ['Location'] } },
-    problems: ['consumer_not_running', 'read_only'],
+    problems: ['read_only'],
     examples: {
       sent: { summary: 'Sent orders', body: { ...request, types: ['order.sent'] }, leadsTo: 202 },
       noHandler: {
