@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import type { RequestListener } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { withDeadline } from '@ordermill/eventing/internal';
 import { DomainError, isError } from '@ordermill/kernel';
 import type { Logger } from 'pino';
 import { createApp } from './app.js';
@@ -91,10 +92,8 @@ const untilStarted = async (starting: Promise<void>, stopping: AbortSignal): Pro
   try {
     await unlessStopping(starting, stopping);
   } catch (error) {
-    const timer = new AbortController();
-    const grace = sleep(startGraceMs, 'late', { signal: timer.signal });
     // If the start itself has failed, this throws its error at once.
-    const outcome = await Promise.race([starting, grace]).finally(() => timer.abort());
+    const outcome = await withDeadline(starting, startGraceMs, () => 'late');
     if (outcome === 'late') throw error;
   }
 };
