@@ -97,7 +97,7 @@ export class ConsumerView {
     return { events, handledUntil: events[0]?.until ?? after };
   }
 
-  /** Whether an earlier release used the consumer's database within the last week. The versions of a new database are applied together. */
+  /** Whether the last week saw an update from a schema without `eventing.retries`, so unrecorded retries may still wait. A new database has one `applied_at`. */
   async wasUpdated(): Promise<boolean> {
     if (!this.broker) return false;
     const text = `select 1 from eventing.schema_versions where version <= 11

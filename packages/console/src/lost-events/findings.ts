@@ -106,7 +106,7 @@ const doubtTexts: Readonly<Record<Doubt, string>> = {
   overtaken: 'only the end of its backlog will show whether they are late or lost',
   'hidden retry': 'RabbitMQ may still hide them, because they are retries and the instances keep reconnecting or requeueing',
   'unrecorded retry':
-    'they may wait for a retry that was not recorded in eventing.retries, because an instance ran 0.8.0 or could not write there, or the console cannot read it',
+    'they may wait for a retry that was not recorded in eventing.retries, because it is older than that table or an instance could not write there, or the console cannot read it',
   'unidentified messages': 'they may be among dead letters or messages in flight whose ids the console cannot read',
 };
 

@@ -88,7 +88,7 @@ export class LogFollower {
   /** Leaves out the entries that need no more watching: their events are handled, safe in a table, or will be collected again as retries. */
   async keepMissing(entries: readonly Entry[]): Promise<readonly Whereabouts[]> {
     const own = entries.filter(({ publisher }) => publisher === this.view.service);
-    // A reported loss stays until its event has arrived, even if a console of 0.8.0 has reported it before its retry was due.
+    // A reported loss stays until its event has arrived, even if a retry of that event is still to be collected.
     const willBeCollected = ({ entry, collectableAt }: Whereabouts): boolean =>
       entry.state !== 'lost' && collectableAt !== undefined && collectableAt > this.trail.retriesReadUntil;
     return (await this.view.search(own, this.trail)).filter((event) => !willBeCollected(event));

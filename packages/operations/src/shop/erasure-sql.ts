@@ -90,7 +90,7 @@ const eraseWaiting: readonly string[] = [
 
 const newerCategories: Readonly<Record<string, readonly string[]>> = { order: otherStreams, payment: [failureCategory] };
 
-/** The streams about these orders. An instance of an earlier release removes newer categories from the stored list when it starts. */
+/** The streams about these orders. The stored list of categories lacks the newer ones until an updated service has started. */
 export const streamsIn = async (database: ServiceDatabase, orderIds: readonly string[]): Promise<readonly string[]> => {
   const categories = newerCategories[database.service] ?? [];
   const known = categories.flatMap((category) => orderIds.map((id) => `${category}-${id}`));

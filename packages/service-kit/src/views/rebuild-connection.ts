@@ -3,7 +3,7 @@
 import { longestQuery } from '@ordermill/eventing/internal';
 import pg from 'pg';
 
-// Any constant: it only has to be the same for every replica of a service. Instances of 0.5.0 hold this lock for their session.
+// Any constant: it only has to be the same for every replica of a service.
 const rebuildLock = 1_868_000_003;
 
 /** Every step of a rebuild that has an effect also changes this text. */

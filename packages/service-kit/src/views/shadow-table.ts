@@ -9,10 +9,7 @@ import { readTableParts, type TablePart } from './table-parts.js';
 // While `lockLive` waits for its lock, all new queries on the table wait behind it.
 const maxLockWaitMs = 100;
 
-/**
- * A check constraint that marks our copies. Release 0.8.0 takes it for a migration and starts over, so it never swaps in a copy that lacks its
- * privileges. We discard a copy without the mark, because other roles may be able to read it.
- */
+/** A check constraint that marks our copies. We discard a copy without the mark, because other roles may be able to read it. */
 const unfinished = 'ordermill_unfinished';
 
 const missingRight = '42501';

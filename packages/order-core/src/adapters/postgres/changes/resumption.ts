@@ -48,7 +48,7 @@ interface Server {
 /** SQL for one row with the `origin` of the first server: the one that migrated the schema to version 3, which added origins. */
 const firstServer = '(select origin from eventing.schema_versions where version = 3) first_server';
 
-/** Earlier releases accept no origin in the id of a live update, and they may still run on the first server. */
+/** Ids from the first server have no origin, because `translateCursor` then counts the rows without an origin as that server's. */
 const originSuffixOf = (origin: string, isFirstServer = false): string => (isFirstServer ? '' : `@${origin}`);
 
 interface EventId {
