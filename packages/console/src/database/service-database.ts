@@ -1,18 +1,19 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ProjectionResponse, RelayResponse } from '@ordermill/contracts/library';
-import { listPauses, minSchemaVersion, type Queryable, readInstances, readRelayStatus, readSchemaVersion, type Statement } from '@ordermill/eventing/internal';
+import {
+  listPauses,
+  minSchemaVersion,
+  type Queryable,
+  readInstances,
+  readRelayStatus,
+  readSchemaVersion,
+  type Statement,
+} from '@ordermill/eventing/internal';
 import type pg from 'pg';
 import type { Cursor } from '../http/paging.js';
 import { type AuditRow, readAudit, readAuditOf, recordActions } from './audit-log.js';
 import { ConnectionPool } from './connection-pool.js';
-import {
-  codeOf,
-  missingTable,
-  OutdatedSchema,
-  throwExplained,
-  throwUnreachable,
-  withoutTable,
-} from './errors.js';
+import { codeOf, missingTable, OutdatedSchema, throwExplained, throwUnreachable, withoutTable } from './errors.js';
 import { cancelRebuild, readProjections, readRunningRebuilds, requestRebuild } from './projections.js';
 import { archiveService, isOfService } from './tables.js';
 

@@ -18,7 +18,6 @@ interface System {
   readonly readOnly: boolean;
 }
 
-
 export const systemRoutes = (
   { databases, mount }: RouteContext,
   { broker, application, namespace, readOnly }: System,

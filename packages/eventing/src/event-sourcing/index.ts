@@ -5,20 +5,11 @@ export {
   dataSchemaOf,
   defineInternalEvents,
   type DomainEvent,
-  type EventDefinition,
   newId,
   ownerOf,
 } from '../core/event.js';
 export { InProcessEventBus } from '../transports/in-process/bus.js';
-export {
-  DeadLetterStore,
-  EventBus,
-  type Failure,
-  Inbox,
-  type Message,
-  type Processor,
-  type Receiver as Consumer,
-} from '../core/ports.js';
+export { DeadLetterStore, EventBus, type Failure, Inbox, type Message, type Processor } from '../core/ports.js';
 export { PostgresDeadLetterStore } from '../queue/dead-letters.js';
 export {
   beginning,
@@ -32,16 +23,14 @@ export {
   parseCursor,
 } from '../outbox/log-cursor.js';
 export { LogTail } from '../outbox/log-tail.js';
-export { Relay, type RelayStatus } from '../outbox/relay.js';
-export { Retention } from '../outbox/retention.js';
-export type { TimersStatus } from '../queue/timer-status.js';
-export { type FiredTimer, Timers } from '../consumers/event-sourced-timers.js';
-export { byType, createProcessor, type Handlers, type ProcessorOptions } from '../engine/processor.js';
+export { Relay } from '../outbox/relay.js';
+export type { FiredTimer } from '../consumers/event-sourced-timers.js';
+export { byType, createProcessor, type Handlers } from '../engine/processor.js';
 export { longestRetryMs } from '../engine/retry-delays.js';
 export { defaultRetryPolicy } from '../engine/retry-policy.js';
 export { RabbitMqEventBus } from '../transports/rabbitmq/bus.js';
 export { formerServicesOf, namesOf, servicesOf, type Topology } from '../transports/rabbitmq/topology.js';
-export { currentTrace, inTrace } from '../core/tracing.js';
+export { currentTrace } from '../core/tracing.js';
 export { Database } from './database.js';
 export { EventSourcedRepository, type Projected, type Projection, projectionOf } from './event-sourced-repository.js';
 export { type IdempotentResult, IdempotentResponses } from './idempotent-responses.js';

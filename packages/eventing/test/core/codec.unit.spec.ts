@@ -2,7 +2,14 @@ import { testCatalog, testEvent } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
 import fc from 'fast-check';
 import { z } from 'zod';
-import { type Catalog, currentTrace, decodeEnvelope, decodeEvent, encodeEvent, UnreadableMessage } from '../../src/event-sourcing/index.js';
+import {
+  type Catalog,
+  currentTrace,
+  decodeEnvelope,
+  decodeEvent,
+  encodeEvent,
+  UnreadableMessage,
+} from '../../src/event-sourcing/index.js';
 import { inTrace } from '../../src/core/tracing.js';
 
 const event = testEvent('stock.moved', 'shelf', 1);

@@ -7,7 +7,15 @@ import fc from 'fast-check';
 import type { Outcome } from '../../src/core/ports.js';
 import { crashKeysOf } from '../../src/engine/crashes.js';
 import { delayAfter } from '../../src/engine/retry-delays.js';
-import { byType, type CloudEvent, createProcessor, dataSchemaOf, defaultRetryPolicy, encodeEvent, type Message } from '../../src/event-sourcing/index.js';
+import {
+  byType,
+  type CloudEvent,
+  createProcessor,
+  dataSchemaOf,
+  defaultRetryPolicy,
+  encodeEvent,
+  type Message,
+} from '../../src/event-sourcing/index.js';
 import type { ProcessorOptions } from '../../src/engine/processor.js';
 
 const policy = { immediateTries: 3, delays: [1_000], jitter: 0 };

@@ -1,5 +1,12 @@
 import { accountCatalog as catalog, credit, openAccounts } from '@ordermill/testbed/eventing';
-import { type CloudEvent, createProcessor, InProcessEventBus, PostgresDeadLetterStore, RabbitMqEventBus, Relay } from '../../src/event-sourcing/index.js';
+import {
+  type CloudEvent,
+  createProcessor,
+  InProcessEventBus,
+  PostgresDeadLetterStore,
+  RabbitMqEventBus,
+  Relay,
+} from '../../src/event-sourcing/index.js';
 import { Timers } from '../../src/consumers/event-sourced-timers.js';
 
 // A service that crashes when it handles a message or timer whose subject contains "poison". It copies the subjects of all others.

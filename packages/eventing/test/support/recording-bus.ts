@@ -1,6 +1,6 @@
 import { EventEmitter, once } from 'node:events';
 import { type CloudEvent, EventBus } from '../../src/event-sourcing/index.js';
-import type { Consumer } from '../../src/core/ports.js';
+import type { Receiver as Consumer } from '../../src/core/ports.js';
 
 /** A bus that records published events. */
 export class RecordingBus extends EventBus {

@@ -37,7 +37,13 @@ describe('The timeline of an order', () => {
   let deliver: (...events: readonly CloudEvent<never>[]) => Promise<unknown>;
   beforeEach(async () => {
     server = await openTestDatabase(orderModule);
-    const settings = { DISPATCH_DELAY_MS: 1_000, DELIVERY_DELAY_MS: 2_000 };
+    const settings = {
+      DISPATCH_DELAY_MS: 1_000,
+      DELIVERY_DELAY_MS: 2_000,
+      ORDER_PLACEMENT: 'customer',
+      FULFILMENT: 'timer',
+      ORDER_APPROVALS: [],
+    } as const;
     const get = wireService(orderModule, settings, server.unitOfWork, new InProcessEventBus(new InMemoryDeadLetterStore()));
     orders = get(OrderRepository);
     history = get(ReadOrders);
