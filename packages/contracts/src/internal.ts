@@ -30,5 +30,6 @@ export { crashTestOperations, systemOperations } from './library/console/system.
 export { dayIn } from './library/dates.js';
 export { text, uuidParam, uuidPattern, uuidRegex } from './library/fields.js';
 export { longestHistory, toHistoryEntry } from './library/history.js';
+export type * from './library/index.js';
 export { defineOperation, exampleIds, keyRoles } from './library/operation.js';
 export type { ProblemMeaning } from './library/problems.js';

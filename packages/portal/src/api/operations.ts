@@ -1,5 +1,4 @@
 import type { ReplayResponse } from '@ordermill/contracts';
-import type { EventPage } from '@ordermill/contracts/internal';
 import type {
   AcceptLossBody,
   ActivityResponse,
@@ -15,6 +14,7 @@ import type {
   DeadLetterResponse,
   DeadLetterSummaryResponse,
   DiscardManyResponse,
+  EventPage,
   HeldSubjectResponse,
   JobList,
   JourneyResponse,
@@ -35,7 +35,7 @@ import type {
   StatusResponse,
   TimerResponse,
   TimerTotals,
-} from '@ordermill/contracts/library';
+} from '@ordermill/contracts/internal';
 import { keepPreviousData, queryOptions, useMutation, useQueryClient } from '@tanstack/react-query';
 import { isNotFound, queryOf, request, withQuery } from './request.js';
 

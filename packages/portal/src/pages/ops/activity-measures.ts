@@ -1,4 +1,4 @@
-import type { ActivityBucketResponse, ActivityResponse } from '@ordermill/contracts/library';
+import type { ActivityBucketResponse, ActivityResponse } from '@ordermill/contracts/internal';
 import { duration, numeral } from './words.js';
 
 export interface Measure {

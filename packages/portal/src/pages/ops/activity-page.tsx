@@ -1,5 +1,5 @@
 import { Box, Group, Text } from '@mantine/core';
-import type { ActivityResponse } from '@ordermill/contracts/library';
+import type { ActivityResponse } from '@ordermill/contracts/internal';
 import { useQuery } from '@tanstack/react-query';
 import { type KeyboardEvent, type PointerEvent, useState } from 'react';
 import { activityQuery } from '../../api/operations.js';

@@ -1,5 +1,5 @@
 import { Card, Group, Table } from '@mantine/core';
-import type { AuditEntry } from '@ordermill/contracts/library';
+import type { AuditEntry } from '@ordermill/contracts/internal';
 import { useQuery } from '@tanstack/react-query';
 import { auditQuery } from '../../api/operations.js';
 import { PageHeader } from '../../components/page.js';

@@ -1,5 +1,5 @@
 import { Group, Stack, Table, Text } from '@mantine/core';
-import type { ConsumerResponse, HeldSubjectResponse } from '@ordermill/contracts/library';
+import type { ConsumerResponse, HeldSubjectResponse } from '@ordermill/contracts/internal';
 import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import { consumersQuery, heldSubjectsQuery, mostHeld } from '../../api/operations.js';

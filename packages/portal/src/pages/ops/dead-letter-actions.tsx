@@ -1,5 +1,5 @@
 import { Button, Checkbox, Group, Progress, Stack, Text } from '@mantine/core';
-import type { RedriveJob } from '@ordermill/contracts/library';
+import type { RedriveJob } from '@ordermill/contracts/internal';
 import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { useEffect, useState } from 'react';
 import { ApiProblem } from '../../api/request.js';

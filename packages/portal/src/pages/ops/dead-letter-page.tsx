@@ -1,5 +1,5 @@
 import { Anchor, Box, Button, Stack, Table, Text, Textarea } from '@mantine/core';
-import type { DeadLetterResponse } from '@ordermill/contracts/library';
+import type { DeadLetterResponse } from '@ordermill/contracts/internal';
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { Link, useParams } from 'react-router';

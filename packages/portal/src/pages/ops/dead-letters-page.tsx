@@ -1,6 +1,6 @@
 import { Anchor, Card, Checkbox, Group, Pill, Stack, Table, Text } from '@mantine/core';
 import { useSelection } from '@mantine/hooks';
-import type { DeadLetterGroup, DeadLetterSummaryResponse } from '@ordermill/contracts/library';
+import type { DeadLetterGroup, DeadLetterSummaryResponse } from '@ordermill/contracts/internal';
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { Link } from 'react-router';

@@ -1,4 +1,4 @@
-import type { JourneyResponse } from '@ordermill/contracts/library';
+import type { JourneyResponse } from '@ordermill/contracts/internal';
 import type { BreakableHandlers, BreakableService } from '../../api/demo.js';
 
 /** Where the order of the page "Try a failure" stands, and so what its visitor can do next. */

@@ -1,5 +1,5 @@
 import { Stack, Table, Text } from '@mantine/core';
-import type { CancelJobBody, JobList, JobResponse } from '@ordermill/contracts/library';
+import type { CancelJobBody, JobList, JobResponse } from '@ordermill/contracts/internal';
 import { useQuery } from '@tanstack/react-query';
 import { type ReactNode, useState } from 'react';
 import { cancelJob, jobsQuery, mostJobs } from '../../api/operations.js';

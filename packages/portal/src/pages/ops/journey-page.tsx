@@ -1,5 +1,5 @@
 import { Anchor, Box, Group, Stack, Text, Timeline } from '@mantine/core';
-import type { DeliveryResponse, JourneyEvent, JourneyResponse } from '@ordermill/contracts/library';
+import type { DeliveryResponse, JourneyEvent, JourneyResponse } from '@ordermill/contracts/internal';
 import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import { Link, useNavigate, useParams } from 'react-router';

@@ -1,5 +1,5 @@
 import { Button, Stack, Table, Text } from '@mantine/core';
-import type { LostEvent, LostEventList } from '@ordermill/contracts/library';
+import type { LostEvent, LostEventList } from '@ordermill/contracts/internal';
 import { useQuery } from '@tanstack/react-query';
 import { type ReactNode, useState } from 'react';
 import { lostEventsQuery, settleLoss } from '../../api/operations.js';

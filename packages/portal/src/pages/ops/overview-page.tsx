@@ -1,5 +1,5 @@
 import { Anchor, Button, Group, Progress, Stack, Table, Text } from '@mantine/core';
-import type { CrashTest, ServiceStatus } from '@ordermill/contracts/library';
+import type { CrashTest, ServiceStatus } from '@ordermill/contracts/internal';
 import { useQuery } from '@tanstack/react-query';
 import { Link } from 'react-router';
 import { crashTestQuery, startCrashTest, statusQuery, useOpsAction } from '../../api/operations.js';

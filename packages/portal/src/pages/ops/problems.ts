@@ -1,4 +1,4 @@
-import type { StatusProblem } from '@ordermill/contracts/library';
+import type { StatusProblem } from '@ordermill/contracts/internal';
 import { counted, journeyAddress, namedServices } from './words.js';
 
 export interface Problem {

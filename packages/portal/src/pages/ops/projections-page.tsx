@@ -1,5 +1,5 @@
 import { Button, Progress, Stack, Text } from '@mantine/core';
-import type { ProjectionResponse } from '@ordermill/contracts/library';
+import type { ProjectionResponse } from '@ordermill/contracts/internal';
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { cancelRebuild, isRebuilding, projectionsQuery, startRebuild } from '../../api/operations.js';

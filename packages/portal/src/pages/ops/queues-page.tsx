@@ -1,5 +1,5 @@
 import { Stack, Table, Text } from '@mantine/core';
-import type { QueueResponse, RelayResponse } from '@ordermill/contracts/library';
+import type { QueueResponse, RelayResponse } from '@ordermill/contracts/internal';
 import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import { queuesQuery, relaysQuery } from '../../api/operations.js';

@@ -1,5 +1,5 @@
 import { Table, Text } from '@mantine/core';
-import type { RefusedEventResponse } from '@ordermill/contracts/library';
+import type { RefusedEventResponse } from '@ordermill/contracts/internal';
 import { useQuery } from '@tanstack/react-query';
 import { type ReactNode, useState } from 'react';
 import { discardRefusedEvent, mostHeld, refusedEventsQuery } from '../../api/operations.js';

@@ -1,5 +1,5 @@
 import { Checkbox, Group, Progress, Stack, Text, TextInput } from '@mantine/core';
-import type { ConsumerReplay } from '@ordermill/contracts/library';
+import type { ConsumerReplay } from '@ordermill/contracts/internal';
 import { useQuery } from '@tanstack/react-query';
 import { type ReactNode, useState } from 'react';
 import {

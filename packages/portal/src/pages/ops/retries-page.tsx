@@ -1,5 +1,5 @@
 import { Card, Group, Table, Text } from '@mantine/core';
-import type { RetryResponse } from '@ordermill/contracts/library';
+import type { RetryResponse } from '@ordermill/contracts/internal';
 import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import { consumersQuery, retriesQuery } from '../../api/operations.js';

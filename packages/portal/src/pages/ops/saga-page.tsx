@@ -1,5 +1,5 @@
 import { Anchor, Button, Stack, Table, Text, TextInput, Timeline } from '@mantine/core';
-import type { SagaResponse } from '@ordermill/contracts/library';
+import type { SagaResponse } from '@ordermill/contracts/internal';
 import { useQuery } from '@tanstack/react-query';
 import { type ReactNode, useState } from 'react';
 import { Link, useSearchParams } from 'react-router';

@@ -1,5 +1,5 @@
 import { Anchor, Button, Card, Group, Table, Text } from '@mantine/core';
-import type { SagaCount, SagaSummary } from '@ordermill/contracts/library';
+import type { SagaCount, SagaSummary } from '@ordermill/contracts/internal';
 import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import { Link, useNavigate } from 'react-router';

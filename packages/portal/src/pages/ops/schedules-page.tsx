@@ -1,5 +1,5 @@
 import { Card, Table, Text } from '@mantine/core';
-import type { ScheduleResponse } from '@ordermill/contracts/library';
+import type { ScheduleResponse } from '@ordermill/contracts/internal';
 import { useQuery } from '@tanstack/react-query';
 import { type ReactNode, useState } from 'react';
 import { runSchedule, schedulesQuery } from '../../api/operations.js';

@@ -1,5 +1,5 @@
 import { Card, Group, Table, Text } from '@mantine/core';
-import type { TimerResponse } from '@ordermill/contracts/library';
+import type { TimerResponse } from '@ordermill/contracts/internal';
 import { useQuery } from '@tanstack/react-query';
 import { type ReactNode, useState } from 'react';
 import { cancelTimer, runTimer, timersQuery } from '../../api/operations.js';
