@@ -6,6 +6,7 @@ import { expectVersion, type Order, orderNotFound } from '../domain/order.js';
 import { isPartlySent } from '../domain/pieces.js';
 import { moneyStateOf } from '../domain/refunds.js';
 import type { ShopRules } from '../domain/rules.js';
+import { checkArguments } from './constructor-arguments.js';
 import type { PaymentSummaries } from './ports/history.js';
 import { type OrderRepository, readOrder } from './ports/repositories.js';
 
@@ -50,7 +51,9 @@ export class CancelOrder {
     private readonly clock: Clock,
     private readonly rules: ShopRules,
     private readonly payments: PaymentSummaries,
-  ) {}
+  ) {
+    checkArguments('CancelOrder', { OrderRepository: orders, Clock: clock, ShopRules: rules, PaymentSummaries: payments });
+  }
 
   /** Cancels only what this customer may cancel, whatever user or rights an input has. Throws `unauthenticated` if there is no user. */
   forCustomer(customerId: string | null | undefined): CancelCustomerOrder {

@@ -5,6 +5,7 @@ import { decide, type OrderStep } from '../domain/decide.js';
 import { expectVersion, type Lines, type Order } from '../domain/order.js';
 import type { ShopRules } from '../domain/rules.js';
 import { expectPossible } from '../domain/shipping.js';
+import { checkArguments } from './constructor-arguments.js';
 import type { OrderRepository } from './ports/repositories.js';
 import { type NumberedRequest, type OptionalText, type OrderRequest, parseNumberedRequest, parseRequest } from './requests.js';
 
@@ -34,7 +35,9 @@ export class FulfilOrder {
     private readonly orders: OrderRepository,
     private readonly clock: Clock,
     private readonly rules: ShopRules,
-  ) {}
+  ) {
+    checkArguments('FulfilOrder', { OrderRepository: orders, Clock: clock, ShopRules: rules });
+  }
 
   async send(input: ShipmentInput): Promise<Order> {
     const { request, body } = parseRequest(orderOperations.sendOrder, input);

@@ -8,6 +8,7 @@ import { expectNotErased, expectVersion, type Lines, type Order } from '../domai
 import { awaitsSending, unsentItemsOf } from '../domain/pieces.js';
 import { givenDetails } from '../domain/placement.js';
 import { type MoneyState, moneyStateOf } from '../domain/refunds.js';
+import { checkArguments } from './constructor-arguments.js';
 import type { Notes, PaymentSummaries } from './ports/history.js';
 import type { OrderToShip, PolicyCaller } from './ports/order-policy.js';
 import { type OrderRepository, readOrder } from './ports/repositories.js';
@@ -78,7 +79,15 @@ export class ManageOrder {
     private readonly clock: Clock,
     private readonly payments: PaymentSummaries,
     private readonly policy: PolicyCaller,
-  ) {}
+  ) {
+    checkArguments('ManageOrder', {
+      OrderRepository: orders,
+      Notes: notes,
+      Clock: clock,
+      PaymentSummaries: payments,
+      GuardedOrderPolicy: policy,
+    });
+  }
 
   async changeAddress(input: ChangeAddressInput): Promise<Order> {
     const { request, body } = parseRequest(backOfficeOperations.changeOrderAddress, input);

@@ -6,6 +6,7 @@ import type { Order } from '../domain/order.js';
 import { givenDetails, type Placement } from '../domain/placement.js';
 import { priceOrder } from '../domain/pricing.js';
 import type { Approvers } from '../domain/rules.js';
+import { checkArguments } from './constructor-arguments.js';
 import type { OrderToCheck, PolicyCaller } from './ports/order-policy.js';
 import type { OrderRepository } from './ports/repositories.js';
 import type { AddressInput, OptionalText } from './requests.js';
@@ -64,7 +65,15 @@ export class PlaceOrder {
     private readonly clock: Clock,
     private readonly approvers: Approvers,
     private readonly policy: PolicyCaller,
-  ) {}
+  ) {
+    checkArguments('PlaceOrder', {
+      OrderRepository: orders,
+      IdGenerator: ids,
+      Clock: clock,
+      Approvers: approvers,
+      GuardedOrderPolicy: policy,
+    });
+  }
 
   async execute(input: PlaceOrderInput): Promise<Order> {
     const request = parseCall(orderCalls.place, input);

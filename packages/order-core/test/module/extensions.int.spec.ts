@@ -19,6 +19,7 @@ import {
   FulfilOrder,
   GuardedOrderPolicy,
   ManageOrder,
+  Notes,
   orderModule,
   OrderPolicy,
   type OrderQueries,
@@ -67,16 +68,19 @@ describe('The order service with classes of a team', () => {
     expect(order.version).to.equal(3);
   });
 
-  it('places no order through a JavaScript subclass that lacks the approvers or the guard of the policy', async () => {
-    const countOrders = () => server.database.query({ text: 'select count(*) from orders' });
-    const before = await countOrders();
-    for (const rest of [[], [Approvers], [Approvers, OrderPolicy]]) {
-      const tokens = rest as unknown as [typeof Approvers, typeof GuardedOrderPolicy];
-      const get = start(({ provide }) => provide(PlaceOrder, OwnPlaceOrder, OrderRepository, IdGenerator, Clock, ...tokens));
-      expect(await failure(get(PlaceOrder).execute(money))).to.be.instanceOf(TypeError);
-    }
-    expect(await countOrders()).to.deep.equal(before);
-  });
+  const incomplete = [
+    [PlaceOrder, [OrderRepository, IdGenerator, Clock], 'Approvers'],
+    [PlaceOrder, [OrderRepository, IdGenerator, Clock, Approvers], 'GuardedOrderPolicy'],
+    [PlaceOrder, [OrderRepository, IdGenerator, Clock, Approvers, OrderPolicy], 'GuardedOrderPolicy'],
+    [CancelOrder, [OrderRepository, Clock], 'ShopRules'],
+    [ManageOrder, [OrderRepository, Notes, Clock, PaymentSummaries], 'GuardedOrderPolicy'],
+    [FulfilOrder, [OrderRepository], 'Clock'],
+  ] as const;
+  for (const [useCase, tokens, missing] of incomplete)
+    it(`does not start with a JavaScript ${useCase.name} that gets only ${tokens.map(({ name }) => name).join(', ')}`, () => {
+      const wire = ({ use }: Wiring): void => use(useCase as new (...parameters: unknown[]) => object, ...tokens);
+      expect(() => start(wire)).to.throw(`Your ${useCase.name} lacks ${missing}.`);
+    });
 
   it('tells the portal of custom rules if the policy or PlaceOrder is replaced', async () => {
     const isCustom = async (replace?: (wiring: Wiring) => void): Promise<unknown> => {
