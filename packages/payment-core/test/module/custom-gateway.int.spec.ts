@@ -25,7 +25,7 @@ describe('The start with a gateway of your own', () => {
   const plainObject = { pages: pagesOnly.pages, refund: sinon.stub() };
 
   const start = (module: ServiceModule, env: Readonly<Record<string, string>>) => () => {
-    const unitOfWork = { database: {} } as PostgresUnitOfWork;
+    const unitOfWork = { database: {}, categories: new Set() } as PostgresUnitOfWork;
     return module.adapters(wireService(module, readEnvironment(env, module.settings), unitOfWork, {} as EventBus));
   };
 

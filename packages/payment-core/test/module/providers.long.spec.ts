@@ -39,7 +39,7 @@ const shopWith = (main: PaymentGateway | undefined, list?: unknown): ServiceModu
 
 describe('The start with several payment providers', () => {
   const start = (module: ServiceModule, env: Readonly<Record<string, string>>) => () => {
-    const unitOfWork = { database: {} } as PostgresUnitOfWork;
+    const unitOfWork = { database: {}, categories: new Set() } as PostgresUnitOfWork;
     return module.adapters(wireService(module, readEnvironment(env, module.settings), unitOfWork, {} as EventBus));
   };
   const withPages = (pages: unknown) => entry('paywell', Object.assign(newGateway(), { pages }));

@@ -109,7 +109,7 @@ export class InMemorySystem {
   private compose<Settings>(module: ServiceModule<Settings>, env: Record<string, string>, fakes: readonly Fake[]) {
     const byName = new Map(fakes.map(([{ name }, fake]) => [name, fake]));
     const wire = (wiring: Wiring, settings: Settings): void => module.wire(withFakes(wiring, byName), settings);
-    const nothing = { database: {} } as PostgresUnitOfWork;
+    const nothing = { database: {}, categories: new Set() } as PostgresUnitOfWork;
     const get = wireService({ wire }, module.settings.parse(env), nothing, {} as EventBus);
     let hasStarted = false;
     const { handlers, timers } = module.adapters((token) => {
