@@ -16,6 +16,9 @@ const forUsers =
 /** Changes to names that occur in the manual. */
 const allowed = [
   // There, these words mean something else.
+  '@ordermill/contracts service',
+  '@ordermill/contracts text',
+  '@ordermill/contracts unavailable',
   '@ordermill/eventing Consumer',
   '@ordermill/eventing Message',
   // Only named as what runs by default.
