@@ -184,7 +184,9 @@ const withSchema: typeof withDatabase = (server, work) =>
   withDatabase(server, async (database) => {
     const version = await readSchemaVersion((statement) => database.query(statement));
     if (version > 0 && version < minSchemaVersion)
-      throw new Error(`The schema eventing has version ${version}, and ${newest} is needed. Run: ${adviseCommand('migrate')}`);
+      throw new Error(
+        `The schema eventing has version ${version}, and ${minSchemaVersion} or later is needed. Run: ${adviseCommand('migrate')}`,
+      );
     return work(database);
   });
 

@@ -17,9 +17,9 @@ export interface PlaceOrderInput {
   readonly userId: string;
   /** The name and email of `userId`, as the sign-in gives them. Without `customer`, they become the customer. */
   readonly userProfile?: UserProfile | undefined;
-  /** A UUID for the new order. If that order exists already, the call returns it, so the call is safe to repeat. */
+  /** A UUID for the new order. If that order exists already, the call returns it, so the call is safe to repeat with the same customer, amount and currency. */
   readonly orderId?: string | undefined;
-  /** Allows negative prices and a total of zero, as the route does for the storefront and admins. */
+  /** Allows negative prices and a total of zero, as the route does for the storefront and admins. `OrderPolicy` gets it as `isTrusted`. */
   readonly mayDiscount?: boolean | undefined;
   readonly amount?: string | number | undefined;
   readonly items?: readonly ItemInput[] | undefined;

@@ -15,7 +15,7 @@ const forUsers =
 
 /** Changes to names that occur in the manual. */
 const allowed = [
-  // There, these words mean something else.
+  // The manual uses these words, but not for these exports.
   '@ordermill/contracts service',
   '@ordermill/contracts text',
   '@ordermill/contracts unavailable',

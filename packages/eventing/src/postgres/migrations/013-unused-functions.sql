@@ -1,7 +1,7 @@
 -- Schema version 13. It changes no table, so it can be applied beside handlers that run for a long time.
 --
 -- Nothing uses these three functions, their triggers or the table eventing.lanes any more. 0.11.0 refuses to start without them, so the
--- functions are only emptied here. Retention and erasure leave out refused events by themselves.
+-- functions only lose their bodies here. Retention and erasure leave out refused events by themselves, and only 0.3.0 calls claim_from_lanes.
 create or replace function eventing.keep_refused() returns trigger
 language plpgsql set search_path = pg_catalog, pg_temp as $$ begin return old; end $$;
 

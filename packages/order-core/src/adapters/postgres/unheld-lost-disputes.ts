@@ -5,8 +5,9 @@ import type { Order } from '../../domain/order.js';
 import { approvalHoldPrefix } from '../../domain/stored-holds.js';
 
 /**
- * After a lost dispute, an order stays on hold until an admin releases it. The first releases ended that hold at once, so for their orders
- * only the payment's history shows the loss. The service puts such holds back when it starts, before it can send any goods.
+ * After a lost dispute that took a part of the payment, an order stays on hold until an admin releases it. The first releases ended that hold
+ * at once, so for their orders only the payment's history shows the loss. The service puts such holds back when it starts,
+ * before it can send any goods.
  */
 export class UnheldLostDisputes {
   constructor(
