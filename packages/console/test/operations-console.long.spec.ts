@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { operations as documented } from '@ordermill/contracts';
 import { crashTestOperations, userOperations } from '@ordermill/contracts/internal';
-import type { ActivityResponse, RedriveJob } from '@ordermill/contracts/library';
+import { type ActivityResponse, type RedriveJob, type StatusResponse } from '@ordermill/contracts/library';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { DeadLetterActions } from '../src/dead-letters/actions.js';
@@ -42,6 +42,15 @@ describe('The operations API', () => {
     const { status, body } = await system.call(...request);
     return [status, body['code']];
   };
+
+  it('reports that a gateway which only forwards the status has not checked its links', async () => {
+    const readGatewayProblems = async (headers: object) => {
+      const answer = await fetch(`${system.url}/api/ops/status`, { headers: { authorization: 'admin', ...headers } });
+      return ((await answer.json()) as StatusResponse).problems.filter(({ service }) => service === 'gateway');
+    };
+    expect(await readGatewayProblems({})).to.deep.equal([]);
+    expect(await readGatewayProblems({ 'x-ordermill-has-docs': 'true' })).to.have.nested.property('[0].severity', 'error');
+  });
 
   it('is for admins only', async () => {
     const { id } = await park(1);

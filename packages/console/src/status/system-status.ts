@@ -37,18 +37,29 @@ export interface QueueReading {
   readonly failure?: StatusProblem;
 }
 
-/** Reads what it can, because the broker or the database of a service may be down. */
+const linksUnchecked: SystemProblem = {
+  service: 'gateway',
+  code: 'request_failed',
+  severity: 'error',
+  message: 'It has not checked its links to the services. If it runs 0.11.0, update it, or use the command of that release.',
+};
+
+/**
+ * Reads what it can, because the broker or the database of a service may be down. `isForwarded` means that a gateway has only passed the request
+ * on. Normally a gateway sends a request of its own, and adds the problems of its links to the answer.
+ */
 export const readStatus = async (
   databases: readonly ServiceDatabase[],
   broker: Broker | undefined,
   listing: Promise<{ readonly data: readonly SystemProblem[] }>,
+  isForwarded: boolean,
 ): Promise<StatusResponse> => {
   const [services, queues, listed] = await Promise.all([
     Promise.all(databases.map(readService)),
     listQueues(broker, databases).catch((error: unknown): QueueReading => ({ failure: describeUnreadQueues(error) })),
     listing,
   ]);
-  return buildStatus(services, queues, listed.data);
+  return buildStatus(services, queues, isForwarded ? [linksUnchecked, ...listed.data] : listed.data);
 };
 
 const readService = async (database: ServiceDatabase): Promise<ServiceReading> => {

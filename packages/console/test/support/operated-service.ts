@@ -113,6 +113,7 @@ export const startOperations = async ({ readOnly = false } = {}) => {
     inboxMs: 30 * day,
   });
   return {
+    url: operations.url,
     call: operations.call<Answer>,
     handled,
     database: service.database,
