@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { operations as documented } from '@ordermill/contracts';
 import { crashTestOperations, userOperations } from '@ordermill/contracts/internal';
-import { type ActivityResponse, type RedriveJob, type StatusResponse } from '@ordermill/contracts/library';
+import type { ActivityResponse, RedriveJob, StatusResponse } from '@ordermill/contracts/library';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { DeadLetterActions } from '../src/dead-letters/actions.js';
