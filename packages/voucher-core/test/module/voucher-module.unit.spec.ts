@@ -6,7 +6,9 @@ import { voucherModule, VoucherPolicy, VoucherPolicyTimeout, VoucherRule } from 
 
 const assemble = (wire: (wiring: Wiring) => void) => {
   const module = extendService(voucherModule, { wire });
-  return module.adapters(wireService(module, readEnvironment({}, module.settings), {} as PostgresUnitOfWork, {} as EventBus));
+  return module.adapters(
+    wireService(module, readEnvironment({}, module.settings), { categories: new Set() } as PostgresUnitOfWork, {} as EventBus),
+  );
 };
 
 describe('An extension of the voucher service', () => {
