@@ -412,7 +412,7 @@ describe('The check for lost events on RabbitMQ', () => {
       await system.untilRow('retries');
       await system.pools.mail.query(`delete from eventing.retries; ${statement}`);
       expect(await system.findLost()).to.deep.equal([]);
-      expect((await readWarnings()).join()).to.match(/1 event.*0\.8\.0/);
+      expect((await readWarnings()).join()).to.match(/1 event.*older than that table/);
       await system.lose('lost');
       expect(await system.findLost()).to.deep.equal(['lost']);
     });
