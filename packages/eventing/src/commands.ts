@@ -20,7 +20,7 @@ import { parseBrokerUrls } from './transports/rabbitmq/urls.js';
 
 const newest = schemaVersions.length;
 /** One day less than the default retention of inbox records. */
-const longestRepublishedDays = 29;
+const maxRepublishedDays = 29;
 /** `--since` may be this far in the future, because it may come from another machine's clock. */
 const clockDifferenceMs = 60_000;
 const noService = 'No service has published from this database.';
@@ -115,9 +115,9 @@ export const runCommand = async ({ positionals, values }: ParsedCommand, context
         await withSchema(server, (database) => replayTo(database, values.service, options, print));
         return 0;
       }
-      if (since.getTime() < Date.now() - longestRepublishedDays * 24 * 3_600_000)
+      if (since.getTime() < Date.now() - maxRepublishedDays * 24 * 3_600_000)
         throw new Error(
-          `--since can be ${longestRepublishedDays} days ago at most: services forget older events, and would handle them a second time`,
+          `--since can be ${maxRepublishedDays} days ago at most: services forget older events, and would handle them a second time`,
         );
       const services = await withSchema(server, (database) => republish(database, since, values.service));
       if (services.length === 0) print(noService);

@@ -1,6 +1,6 @@
 // Types for the entry `operations` of a core: the SQL that tools for operators run on its tables, also while the service is down.
 
-/** The database of a service. Its schema is at least that of the last release. */
+/** The database of a service. Its schema `eventing` has at least the version `minSchemaVersion`. */
 export interface OperatedDatabase {
   /** A service's own database keeps the plan of a statement with a `name`. The operations API ignores the name. */
   query<Row extends object>(statement: {

@@ -18,7 +18,7 @@ import { guard } from '../guard.js';
 
 export const repository = fileURLToPath(new URL('../../../../../', import.meta.url));
 
-/** Has one folder for each release, with its dumps and its page on upgrading. That of the last release also has its record. */
+/** Has one folder for each release, with its dumps and its page on upgrading. The last release's folder also has its record. */
 export const recordsDirectory = join(repository, 'tools/releases');
 
 const checksums = 'SHA256SUMS';
@@ -47,7 +47,7 @@ export const addFile = (directory: string, path: string, content: string | Buffe
   appendFileSync(join(directory, checksums), `${checksumOf(directory, path)}\n`);
 };
 
-/** Adds the record of a release, and deletes that of the release before. Throws if the release is known already. */
+/** Adds the record of a release, and deletes the previous release's record. Throws if the release is known already. */
 export const addRecord = (directory: string, release: string, files: Readonly<Record<string, string | Buffer>>): void => {
   if (!/^\w[\w.+-]*$/.test(release)) throw new Error(`"${release}" is not a version or a commit`);
   const lines = listedIn(directory);

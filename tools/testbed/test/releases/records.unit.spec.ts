@@ -33,7 +33,7 @@ describe('Records of releases', () => {
     expect(changedRecords(recordsDirectory)).to.deep.equal([]);
   });
 
-  it('are replaced by that of the next release, which keeps the dumps and needs them first', () => {
+  it("are replaced by the next release's record, which keeps the dumps and needs them first", () => {
     expect(() => addRecord(directory, '1.1.0', { a: 'other' })).to.throw('Write the dumps of 1.0.0 first');
     addFile(directory, '1.0.0/dumps/shop.sql', 'data');
     addRecord(directory, '1.1.0', { a: 'other' });

@@ -20,7 +20,7 @@ export class InProcessReceiver implements Receiver, QueueListener {
   private readonly draining = new AbortController();
   private readonly working = new Set<Promise<void>>();
   private readonly refused = new RefusedCopies();
-  /** As with a broker, handlers run in the asynchronous context of their subscription, not in that of the publisher. */
+  /** As with a broker, handlers run in the subscription's asynchronous context, not in the publisher's. */
   private readonly context = new AsyncResource('eventing');
   private isBatchScheduled = false;
   private prefetch: number;

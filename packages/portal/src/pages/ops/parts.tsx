@@ -94,7 +94,7 @@ export const Actions = ({ children }: { readonly children: ReactNode }) => {
   return data?.readOnly ? null : <Group gap="xs">{children}</Group>;
 };
 
-/** A button beside one row or message, as opposed to those of the whole page. */
+/** A button that acts on one row or message. */
 export const SmallButton = (props: Pick<ButtonProps, 'loading' | 'children'> & { readonly onClick: () => void }): ReactNode => (
   <Button size="compact-sm" variant="default" {...props} />
 );
