@@ -1,17 +1,16 @@
 // TypeORM lists the migrations that it has run in a table. In a shared database, each service has a list of its own, because in one list,
 // TypeORM would skip a migration whose name another service has used, and `revert` would meet the migrations of other services.
 import pg from 'pg';
-import { DataSource, type MigrationInterface } from 'typeorm';
+import type { MigrationInterface } from 'typeorm';
 import { codeOf } from '../core/database-client.js';
 import type { MigrationLock } from './migration-lock.js';
-import { runMigrations } from './migration-runner.js';
+import { type Migrator, runMigrations } from './migration-runner.js';
 import { commonMigrations, type Migration, Owners1764000000024 } from './migrations.js';
 
 /** What migrating needs of a `Database`. */
-export interface MigratedDatabase {
+export interface MigratedDatabase extends Migrator {
   readonly service: string;
   readonly isShared: boolean;
-  readonly dataSource: DataSource;
   query<Row extends object>(statement: { readonly text: string; readonly values?: readonly unknown[] }): Promise<Row[]>;
 }
 
@@ -32,12 +31,12 @@ export const listOf = (service: string, isShared: boolean, own: readonly Migrati
     : { table: 'migrations', migrations: [...commonMigrations, ...own] };
 
 /** Runs the migrations of `commonList`. They need a data source of their own, because a data source has only one list. */
-export const migrateCommonTables = async ({ options }: DataSource, lock: MigrationLock): Promise<void> => {
+export const migrateCommonTables = async ({ typeorm, dataSource: { options } }: Migrator, lock: MigrationLock): Promise<void> => {
   const { table, migrations } = commonList;
-  const common = new DataSource({ ...options, entities: [], migrations: [...migrations], migrationsTableName: table });
+  const common = new typeorm.DataSource({ ...options, entities: [], migrations: [...migrations], migrationsTableName: table });
   await common.initialize();
   try {
-    await runMigrations(common, lock);
+    await runMigrations({ typeorm, dataSource: common }, lock);
   } finally {
     await common.destroy();
   }

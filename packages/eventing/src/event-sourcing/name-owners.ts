@@ -1,7 +1,7 @@
 // Services in one database would silently share a table or a stream if they gave it the same name. So `eventing.name_owners` records which
 // service uses each name, and the second service is refused.
 import pg from 'pg';
-import { QueryFailedError, type QueryRunner } from 'typeorm';
+import type { QueryRunner } from 'typeorm';
 import { NameConflict } from './database-errors.js';
 import type { MigratedDatabase } from './migration-lists.js';
 import type { MigrationLock } from './migration-lock.js';
@@ -54,7 +54,7 @@ export const migrateAndClaimTables = async (database: MigratedDatabase, lock: Mi
     if (other) throw new NameConflict(other.kind, other.name, other.service, database.service);
   };
   try {
-    await runMigrations(database.dataSource, lock, (runner, client) => watchDuplicates(runner, client, refuseDuplicate));
+    await runMigrations(database, lock, (runner, client) => watchDuplicates(runner, client, refuseDuplicate));
   } finally {
     // If one migration has failed, the earlier ones are still committed.
     const created = (await listTables(database, home)).filter((name) => !before.includes(name));
@@ -130,7 +130,8 @@ const watchDuplicates = (
     try {
       return (await query(...parameters)) as never;
     } catch (error) {
-      if (error instanceof QueryFailedError && error.driverError instanceof pg.DatabaseError) noteDuplicate(error.driverError);
+      const { driverError } = error as { readonly driverError?: unknown };
+      if (driverError instanceof pg.DatabaseError) noteDuplicate(driverError);
       throw error;
     } finally {
       for (const message of duplicates.splice(0)) onDuplicate(message, parameters[0]);

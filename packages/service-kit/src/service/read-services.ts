@@ -3,6 +3,7 @@ import { databaseOfUrl, translateError } from '@ordermill/eventing/internal';
 import { createLogger, type Environment, ExplainedError, explainFailure, readEnvironment } from '@ordermill/http-kit';
 import { SystemClock, Warnings } from '@ordermill/kernel';
 import type { Logger } from 'pino';
+import * as typeorm from 'typeorm';
 import { shopDatabaseSettings } from '../config/databases.js';
 import { isTypeOrmService, type TypeOrmService } from '../typeorm/definition.js';
 import { withConnection } from './check-shop.js';
@@ -10,7 +11,7 @@ import { checkDistinctNames } from './create-service.js';
 import { isSharedDatabase } from './database-layout.js';
 import { retryWhileUnavailable } from './database.js';
 import type { ServiceModule, ServiceReader } from './module.js';
-import { createContainer, type Resolve, type Token, type Wiring } from './wiring.js';
+import { type Resolve, ServiceContainer, type Token, type Wiring } from './wiring.js';
 
 export interface ReadServicesOptions {
   /** Each with the URL of its database, which may be a standby. The role needs only the right to read. */
@@ -86,7 +87,9 @@ const wireReader = ({ name, catalog }: ServiceModule, reader: ServiceReader, dat
     wiring.value(Warnings, log);
     reader.wire(wiring);
   };
-  return { useCase: reader.useCase, database, get: createContainer(name, wire, new SystemClock()) };
+  const container = new ServiceContainer(name);
+  container.wire(wire, new SystemClock());
+  return { useCase: reader.useCase, database, get: container.get };
 };
 
 const openMigratedDatabase = async (module: ServiceModule, url: string, env: Environment, log: Logger): Promise<Database> => {
@@ -102,6 +105,7 @@ const openMigratedDatabase = async (module: ServiceModule, url: string, env: Env
       isShared,
       entities: module.projections.map(({ view }) => view),
       migrations: module.migrations,
+      typeorm,
       ...(poolSize !== undefined && { poolSize }),
       // After a failover, the old primary may keep answering reads with old data. Only a new connection reaches the new primary.
       maxLifetimeSeconds: 30,
