@@ -187,8 +187,10 @@ export const hasDocsHeader = 'x-ordermill-has-docs';
 
 /** Answers requests that no route has answered: 405 when a route has this path but another method, else 404. */
 const unrouted = (ctx: ParameterizedContext<RequestState, Partial<Pick<RouterContext, 'matched'>>>): void => {
-  const allow = [...new Set(ctx.matched?.flatMap((layer) => layer.methods))].sort().join(', ');
-  if (allow !== '') throw methodNotAllowed(ctx.method, allow);
+  // A route may set its response and still call `next`.
+  if (ctx.status !== 404 || ctx.body !== undefined || ctx.respond === false) return;
+  const methods = new Set(ctx.matched?.flatMap((layer) => layer.methods));
+  if (methods.size > 0 && !methods.has(ctx.method)) throw methodNotAllowed(ctx.method, [...methods].sort().join(', '));
   const advice = ctx.get(hasDocsHeader) === '' ? '' : ' The API is described at /docs.';
   throw new HttpProblem(404, 'not_found', `There is nothing at ${withoutCardNumbers(ctx.path).slice(0, 200)}.${advice}`);
 };

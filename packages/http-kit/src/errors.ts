@@ -1,7 +1,7 @@
 import { type ServerResponse, STATUS_CODES } from 'node:http';
 import type { Problem } from '@ordermill/contracts/library';
-import { DomainError, type ErrorKind, type FieldError } from '@ordermill/kernel';
-import type { Middleware, Next, ParameterizedContext } from 'koa';
+import { DomainError, type ErrorKind, type FieldError, isError } from '@ordermill/kernel';
+import type { HttpError, Middleware, Next, ParameterizedContext } from 'koa';
 import type { RequestState } from './log.js';
 
 /** An error in terms of HTTP, such as a wrong method. Domains throw DomainError. */
@@ -87,11 +87,22 @@ export const problemOf = (error: unknown) => {
 
 const asHttpProblem = (error: unknown): HttpProblem => {
   if (error instanceof HttpProblem) return error;
-  if (!(error instanceof DomainError))
-    return new HttpProblem(500, 'internal_error', 'The request could not be completed. Its id is in X-Request-Id.');
-  const [status, headers] = responses[error.kind];
-  return new HttpProblem(status, error.code, error.message, headers, error.errors);
+  if (error instanceof DomainError) {
+    const [status, headers] = responses[error.kind];
+    return new HttpProblem(status, error.code, error.message, headers, error.errors);
+  }
+  if (!isKoaError(error)) return new HttpProblem(500, 'internal_error', hiddenDetail);
+  const { status, expose, message, headers } = error;
+  const title = STATUS_CODES[status] ?? 'Error';
+  const code = status === 500 ? 'internal_error' : title.toLowerCase().replaceAll(/\W+/g, '_');
+  return new HttpProblem(status, code, expose ? message : hiddenDetail, headers);
 };
+
+const hiddenDetail = 'The request could not be completed. Its id is in X-Request-Id.';
+
+/** From `ctx.throw`, `ctx.assert` or middleware. A status alone is not enough, because HTTP clients put another server's into their errors. */
+const isKoaError = (error: unknown): error is InstanceType<typeof HttpError> =>
+  isError(error) && 'expose' in error && 'status' in error && typeof error.status === 'number';
 
 const responses: Readonly<Record<ErrorKind, readonly [status: number, headers?: Readonly<Record<string, string>>]>> = {
   invalid: [400],

@@ -104,8 +104,12 @@ export class HttpServer {
 
   /** Event streams never end by themselves. Their clients reconnect to another replica. */
   private endStreams(): void {
-    for (const response of this.responses)
-      if (String(response.getHeader('Content-Type')).startsWith('text/event-stream')) response.end();
+    for (const response of this.responses) {
+      if (!String(response.getHeader('Content-Type')).startsWith('text/event-stream')) continue;
+      // A route keeps writing until the response closes. A write after the end is an error, which would otherwise end the process.
+      response.on('error', () => response.destroy());
+      response.end();
+    }
   }
 
   private closeIdleConnections(): void {

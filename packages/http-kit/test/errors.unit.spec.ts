@@ -64,6 +64,40 @@ describe('Problem details', () => {
     expect(line?.requestId).to.equal(answer.headers.get('x-request-id'));
   });
 
+  it('keep the status and headers of an error of Koa, and the message of a 4xx', async () => {
+    const { call } = await serve((router) =>
+      router
+        .get('/missing', (ctx) => ctx.throw(404, 'No such label'))
+        .get('/foreign', (ctx) => ctx.assert(false, 403, 'Not yours'))
+        .get('/carrier', (ctx) => ctx.throw(502, 'password is hunter2', { headers: { 'Retry-After': '7' } })),
+    );
+    expect(await (await call('/missing')).json()).to.include({ status: 404, code: 'not_found', detail: 'No such label' });
+    expect(await (await call('/foreign')).json()).to.include({ status: 403, code: 'forbidden', detail: 'Not yours' });
+    const answer = await call('/carrier');
+    expect([answer.status, answer.headers.get('retry-after')]).to.deep.equal([502, '7']);
+    expect(await answer.text())
+      .to.contain('bad_gateway')
+      .and.not.contain('hunter2');
+  });
+
+  it("have the status 500 for an HTTP client's error with the status of another server", async () => {
+    const { call } = await throwing(Object.assign(new Error('the carrier refuses our key'), { status: 401, statusCode: 401 }));
+    expect((await call('/fail')).status).to.equal(500);
+  });
+
+  it('do not replace the response of a route that calls next, and say 404 if it has set none', async () => {
+    const { call } = await serve((router) =>
+      router
+        .get('/answers', (ctx, next) => {
+          ctx.body = 'fine';
+          return next();
+        })
+        .get('/passes', (_ctx, next) => next()),
+    );
+    expect(await (await call('/answers')).text()).to.equal('fine');
+    expect(await (await call('/passes')).json()).to.include({ status: 404 });
+  });
+
   it('have the status 500 for a thrown string', async () => {
     const { call } = await throwing('a string');
     expect((await call('/fail')).status).to.equal(500);

@@ -269,3 +269,21 @@ describe('Malformed requests', () => {
     expect(lines.filter(({ level }) => level >= 50)).to.deep.equal([]);
   });
 });
+
+describe('An event stream at a stop', () => {
+  it('does not end the process if its route writes once more', async () => {
+    let stream: ServerResponse | undefined;
+    const { server, call } = await serve((router) =>
+      router.get('/events', (ctx) => {
+        ctx.respond = false;
+        stream = ctx.res.writeHead(200, { 'Content-Type': 'text/event-stream' });
+        stream.flushHeaders();
+      }),
+    );
+    await call('/events');
+    const drained = server.drain(0);
+    stream?.write('data: late\n\n');
+    await drained;
+    expect(stream?.destroyed).to.equal(true);
+  });
+});
