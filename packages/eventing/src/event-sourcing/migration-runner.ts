@@ -66,6 +66,14 @@ const guardExecutor = (typeorm: TypeOrm, lock: MigrationLock) =>
     /** The name of the migration that began last. */
     latest: string | undefined;
 
+    /** TypeORM ignores `transaction = false` when it reverts, so DROP INDEX CONCURRENTLY could never run. */
+    override async undoLastMigration(): Promise<void> {
+      const [last] = await this.getExecutedMigrations();
+      const migration = this.getMigrations().find(({ name }) => name === last?.name);
+      if (migration?.instance?.transaction === false) this.transaction = 'none';
+      await super.undoLastMigration();
+    }
+
     protected override getMigrations(): Migration[] {
       const migrations = super.getMigrations();
       for (const migration of migrations) {

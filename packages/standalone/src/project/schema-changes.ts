@@ -34,7 +34,7 @@ export const findChangesInProject = async (service: TypeOrmService, project: rea
       const { dataSource } = database;
       const { upQueries, downQueries } = await dataSource.driver.createSchemaBuilder().log();
       const write = (query: Query): string => writePortably(query, dataSource);
-      return { up: upQueries.map(write), down: downQueries.map(write).toReversed() };
+      return addEnumValuesFirst({ up: upQueries.map(write), down: downQueries.map(write).toReversed() });
     } finally {
       await database.close();
     }
@@ -42,6 +42,27 @@ export const findChangesInProject = async (service: TypeOrmService, project: rea
     await server.release([databaseName]);
   }
 };
+
+/**
+ * PostgreSQL refuses a new enum value in the transaction that added it, so the values are committed first, in a way that can be repeated.
+ * Reverting keeps them, because TypeORM's statements for that fail if a column has a default.
+ */
+const addEnumValuesFirst = ({ up, down }: SchemaChanges): SchemaChanges => {
+  const types = up.flatMap((statement) => addsEnumValue.exec(statement)?.[1] ?? []);
+  if (types.length === 0) return { up, down };
+  const values = up
+    .filter((statement) => addsEnumValue.test(statement))
+    .map((each) => each.replace(addsEnumValue, '$& IF NOT EXISTS'));
+  const removesValues = (statement: string): boolean =>
+    types.some((type) => statement.includes(`${type}_old"`) || statement === `DROP TYPE ${type}"`);
+  return {
+    up: [...values, 'COMMIT AND CHAIN', ...up.filter((statement) => !addsEnumValue.test(statement))],
+    down: down.filter((statement) => !removesValues(statement)),
+  };
+};
+
+/** Captures the name of the type without its closing quote. */
+const addsEnumValue = /^ALTER TYPE (".+?)" ADD VALUE/;
 
 type DataSource = Awaited<ReturnType<typeof openDatabase>>['dataSource'];
 type EntityMetadata = DataSource['entityMetadatas'][number];

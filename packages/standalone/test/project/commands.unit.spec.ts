@@ -1,8 +1,8 @@
-import { mkdir, readdir, rm } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { temporaryDirectory } from '@ordermill/testbed';
 import { expect } from 'chai';
-import { provideMigrationsFolder } from '../../src/project/generate-migration.js';
+import { provideMigrationsFolder, registerMigrations } from '../../src/project/generate-migration.js';
 import { planProcesses } from '../../src/project/run-all-services.js';
 
 describe('The processes of a project', () => {
@@ -43,4 +43,39 @@ describe('The folder of a generated migration', () => {
     await mkdir(folder, { recursive: true });
     expect(await provideMigrationsFolder(join(src, 'stock'))).to.equal(folder);
   });
+});
+
+describe('Registering a generated migration', () => {
+  const head = "import {\n  defineTypeOrmService,\n} from '@ordermill/service-kit';\n";
+  const added = "import { New2 } from './migrations/2-new.js';\n";
+  const define = (migrations: string) => `\n// migrations: [Example]\ndefineTypeOrmService({ migrations: ${migrations} });\n`;
+
+  const register = async (text: string) => {
+    const folder = await temporaryDirectory('ordermill-register-');
+    try {
+      await writeFile(join(folder, 'index.ts'), text);
+      const changed = await registerMigrations(folder, join(folder, 'migrations/2-new.ts'), 'New2');
+      return { isRegistered: changed !== undefined, text: await readFile(join(folder, 'index.ts'), 'utf8') };
+    } finally {
+      await rm(folder, { recursive: true });
+    }
+  };
+
+  for (const [name, before, after] of [
+    ['an empty list', '[]', '[New2]'],
+    ['a list on one line', '[Old1]', '[Old1, New2]'],
+    ['a list with one name per line', '[\n    Old1,\n  ]', '[\n    Old1,\n    New2,\n  ]'],
+  ] as const)
+    it(`imports the class, and appends it to ${name}`, async () => {
+      expect(await register(head + define(before))).to.deep.equal({ isRegistered: true, text: head + added + define(after) });
+    });
+
+  for (const [name, text] of Object.entries({
+    'a computed list': define('[...listMigrations()]'),
+    'two lists': define('[]') + define('[]'),
+    'two services': define('[]') + define('others'),
+  }))
+    it(`changes nothing in a file with ${name}`, async () => {
+      expect(await register(head + text)).to.deep.equal({ isRegistered: false, text: head + text });
+    });
 });

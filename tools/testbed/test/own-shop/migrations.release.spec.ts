@@ -17,11 +17,7 @@ describe('A project of your own', function () {
       text.replace("  @Column('jsonb')", "  @Column('text', { default: 'a `b`' })\n  note!: string;\n\n$&"),
     );
     const output = await shell('npm run db:generate -- invoices AddNote', copy);
-    const [, file, name] = /Wrote src\/invoices\/(\S+)\.ts\. Read it, and add (\w+)/.exec(output) ?? [];
-    await edit(
-      'src/invoices/index.ts',
-      (text) => `import { ${name} } from './${file}.js';\n${text.replace('migrations: [', `$&${name}, `)}`,
-    );
+    expect(output).to.contain('added it to the migrations in src/invoices/index.ts');
     expect(await shell('npm run db:generate -- invoices', copy)).to.contain('The migrations of invoices match its entities.');
   });
 });
