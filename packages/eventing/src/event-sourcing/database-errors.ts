@@ -1,7 +1,7 @@
 // Separate from database.ts, because the entry `internal` exports these names and must load without TypeORM.
 import { DomainError } from '@ordermill/kernel';
 import pg from 'pg';
-import { codeOf, isConnectionError, lockTimeout } from '../core/database-client.js';
+import { chainOf, codeOf, connectionStateAfter, isConnectionError, isOutage, lockTimeout } from '../core/database-client.js';
 
 /** A statement fails after this many milliseconds. */
 export const longestQuery = 30_000;
@@ -45,6 +45,16 @@ export const translateError = (error: unknown): unknown => {
     return new DomainError('invalid', 'unstorable_text', 'text with characters that cannot be stored', { cause: error });
   return isConnectionError(error) ? unreachable(error) : error;
 };
+
+/**
+ * For code that also uses files and other servers: whether it failed because of a `Database`. A code such as ECONNREFUSED does not tell,
+ * so this asks where the error arose.
+ */
+export const isDatabaseOutage = (error: unknown): boolean =>
+  chainOf(error).some((each) => {
+    const isFromTypeOrm = each['name'] === 'QueryFailedError' || each['name'] === 'QueryRunnerAlreadyReleasedError';
+    return isOutage(each) || connectionStateAfter(each) === 'failed' || (isFromTypeOrm && isConnectionError(each));
+  });
 
 export const unreachable = (cause: unknown): DomainError =>
   new DomainError('unavailable', 'store_unavailable', 'the database cannot be reached', { cause });
