@@ -67,6 +67,7 @@ secrets:
   webhook:
     WEBHOOK_SECRET: { name: ordermill, key: webhook-secret }
   gateway:
+    IDEMPOTENCY_SECRET: { name: ordermill, key: idempotency-secret }
     OIDC_CLIENT_SECRET: { name: ordermill, key: oidc-client-secret }
   migrate:
     DATABASE_PASSWORD: { name: ordermill-postgresql-migrate, key: password }

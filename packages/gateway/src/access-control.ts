@@ -2,11 +2,14 @@ import { DomainError } from '@ordermill/kernel';
 import { type AppMiddleware, type Environment, readEnvironment, shopSettings } from '@ordermill/service-kit';
 import {
   authSettings,
+  clientHeader,
   createAuthenticator,
+  createClientSigner,
   preventDnsRebinding,
   readShopSettings,
   warnAboutShopSettings,
 } from '@ordermill/service-kit/internal';
+import { findClient } from './client.js';
 import { GatewayDatabase, type GatewayDatabaseOptions } from './database.js';
 import { openIdSignIn } from './oidc/sign-in.js';
 import { RateLimits } from './rate-limits.js';
@@ -72,8 +75,11 @@ export const createAccessControl = (options: AccessControlOptions): RunningAcces
   const identify = identifyUser({ authenticator, sessions, cookie, signIn, publicUrl });
   const shopFor = describeShop(shop, readEnvironment(env, shopSettings).PORTAL_LINKS ?? [], authenticator);
 
-  const limitAddress: AppMiddleware = async (ctx, next) => {
-    await limits?.countAddress(ctx);
+  const signClient = createClientSigner(env);
+  const admitClient: AppMiddleware = async (ctx, next) => {
+    const client = findClient(ctx.req, settings.TRUST_PROXY, https);
+    ctx.req.headers[clientHeader] = signClient(client);
+    await limits?.countAddress(ctx, client.ip);
     await next();
   };
 
@@ -106,7 +112,7 @@ export const createAccessControl = (options: AccessControlOptions): RunningAcces
     metrics: settings.NODE_ENV !== 'production',
     middleware: [
       ...preventDnsRebinding(env),
-      limitAddress,
+      admitClient,
       authRoutes({ sessions, cookie, signIn, identify, publicUrl, shopFor }),
       authorize,
     ],

@@ -1,5 +1,4 @@
 import { createHash } from 'node:crypto';
-import type { IncomingMessage } from 'node:http';
 import type { RouterContext } from '@koa/router';
 import { HttpProblem, type Logger } from '@ordermill/service-kit';
 import ipaddr from 'ipaddr.js';
@@ -9,7 +8,7 @@ import type { AccessSettings } from './settings.js';
 
 const windowSeconds = 60;
 
-type Settings = Pick<AccessSettings, 'RATE_LIMIT_PER_MINUTE' | 'RATE_LIMIT_STORE' | 'TRUST_PROXY'>;
+type Settings = Pick<AccessSettings, 'RATE_LIMIT_PER_MINUTE' | 'RATE_LIMIT_STORE'>;
 type Context = Pick<RouterContext, 'req' | 'res'>;
 
 /** Each method counts one request, adds the RateLimit headers to the response, and throws `rate_limited` above the limit. */
@@ -25,8 +24,8 @@ export class RateLimits {
     this.count = store === 'postgres' ? sharedCounter(limit, database, log) : memoryCounter(limit);
   }
 
-  countAddress(ctx: Context): Promise<void> {
-    return this.limit(ctx, 'address', addressOf(ctx.req, this.settings.TRUST_PROXY));
+  countAddress(ctx: Context, ip: string): Promise<void> {
+    return this.limit(ctx, 'address', networkOf(ip));
   }
 
   countUser(ctx: Context, userId: string): Promise<void> {
@@ -110,22 +109,9 @@ const sharedCounter = (limit: number, database: GatewayDatabase, log: Logger): C
 const timeout = (ms: number): Promise<never> =>
   new Promise((_resolve, reject) => setTimeout(reject, ms, new Error(`no answer within ${ms} ms`)).unref());
 
-/** Returns the client's address. Behind `hops` trusted proxies, the outermost of them reports it. For IPv6, returns the /64 network. */
-export const addressOf = ({ socket, headers }: IncomingMessage, hops: number): string => {
-  const forwarded = String(headers['x-forwarded-for'] ?? '').split(',');
-  const reported = hops > 0 ? forwarded.slice(-hops)[0]?.trim() : undefined;
-  return networkOf(reported) ?? networkOf(socket.remoteAddress) ?? '';
-};
-
 /** One IPv6 client usually has a whole /64 network, so it could otherwise change its address for every request. */
-const networkOf = (text: string | undefined): string | undefined => {
-  // ipaddr.js recognizes an invalid address by catching an error, which is too slow for every request without a proxy.
-  if (!text) return undefined;
-  // Some proxies add the client's port, as in 192.0.2.1:50123 and [2001:db8::1]:50123.
-  const host = text.replace(/^(?:\[(.*)\]|([\d.]+))(?::\d+)?$/, '$1$2').replace(/%.*/, '');
-  if (!ipaddr.isValid(host)) return undefined;
-  const address = ipaddr.process(host);
-  if (address instanceof ipaddr.IPv4) return address.toString();
-  const groups = address.parts.slice(0, 4).map((group) => group.toString(16));
-  return `${groups.join(':')}::/64`;
+export const networkOf = (ip: string): string => {
+  if (!ip.includes(':')) return ip;
+  const groups = ipaddr.IPv6.parse(ip).parts.slice(0, 4);
+  return `${groups.map((group) => group.toString(16)).join(':')}::/64`;
 };

@@ -12,7 +12,7 @@ import { PassThrough, pipeline } from 'node:stream';
 import { TLSSocket } from 'node:tls';
 import { DomainError } from '@ordermill/kernel';
 import { HttpProblem, type Logger, type Readiness } from '@ordermill/service-kit';
-import { discardRest, sendProblem } from '@ordermill/service-kit/internal';
+import { clientHeader, discardRest, sendProblem } from '@ordermill/service-kit/internal';
 import { createProxyServer } from 'http-proxy-3';
 import { Replicas } from './replicas.js';
 
@@ -113,10 +113,10 @@ const hopByHopHeaders = [
   'expect',
 ];
 
-/** Removes the headers that apply to one connection only, and those that the Connection header names. */
+/** Removes the headers that apply to one connection only, and those that the Connection header names. A client cannot hide its address that way. */
 const removeHopByHopHeaders = (headers: IncomingHttpHeaders): void => {
   const named = headers.connection?.toLowerCase().split(',') ?? [];
-  for (const name of [...named, ...hopByHopHeaders]) delete headers[name.trim()];
+  for (const name of [...named, ...hopByHopHeaders]) if (name.trim() !== clientHeader) delete headers[name.trim()];
 };
 
 /**

@@ -1,6 +1,10 @@
+import { once } from 'node:events';
+import { get, type IncomingMessage } from 'node:http';
+import { json } from 'node:stream/consumers';
 import { serviceNames } from '@ordermill/contracts/internal';
 import { testServerUrl } from '@ordermill/testbed/eventing';
 import { createLogger } from '@ordermill/service-kit';
+import { clientHeader, createClientSigner } from '@ordermill/service-kit/internal';
 import { freePort, mainOf, type Program, startProgram, stopPrograms } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { createHttpUpstream } from '../src/upstream.js';
@@ -17,6 +21,24 @@ describe('The gateway with EXTRA_SERVICES', () => {
     const common = { PORT, DATABASE_URL: testServerUrl(), AUTH_STATIC_TOKENS: 'token=demo', ...Object.fromEntries(urls) };
     return { program: startProgram(mainOf('gateway'), { ...common, ...env }), url: `http://127.0.0.1:${PORT}` };
   };
+
+  it('signs the address and protocol that the trusted proxy reports, whatever the client sends', async () => {
+    const env = { EXTRA_SERVICES: 'mail', MAIL_URL: await listening(echo), TRUST_PROXY: '1', IDEMPOTENCY_SECRET: 'shared' };
+    const { program, url } = await startGateway(env);
+    await program.says(/"msg":"ready"/);
+    const sign = createClientSigner(env);
+    const headers = {
+      'X-Forwarded-For': '192.0.2.1, 203.0.113.7',
+      'X-Forwarded-Proto': 'https',
+      [clientHeader]: sign({ ip: '192.0.2.1', protocol: 'http' }),
+      Connection: `close, ${clientHeader}`,
+    };
+    const [response] = (await once(get(`${url}/api/mail`, { headers }), 'response')) as [IncomingMessage];
+    expect(await json(response)).to.have.nested.property(
+      `headers.${clientHeader}`,
+      sign({ ip: '203.0.113.7', protocol: 'https' }),
+    );
+  });
 
   it('forwards their routes unchanged, and is ready while one of them is down', async () => {
     const { program, url } = await startGateway({

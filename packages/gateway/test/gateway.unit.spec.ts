@@ -53,11 +53,18 @@ describe('Gateway', () => {
     expect((await fetch(`${url}/health/ready`)).status).to.equal(503);
   });
 
-  it('removes proxy headers and cookies that a client sends', async () => {
+  it('removes the proxy headers that a client sends, and the session cookie', async () => {
     const { url } = await gatewayTo([await listening(echo)]);
-    const forged = { 'X-Forwarded-For': '1.2.3.4', 'X-Forwarded-User': 'root', Forwarded: 'for=1.2.3.4', Cookie: 'a=b' };
+    const forged = { 'X-Forwarded-For': '1.2.3.4', 'X-Forwarded-User': 'root', Forwarded: 'for=1.2.3.4', Cookie: 'ordermill=b' };
     const { headers } = await echoed(await fetch(`${url}/api/orders`, { headers: { ...forged, 'X-Real-IP': '1.2.3.4' } }));
     expect(headers).to.not.have.any.keys('x-forwarded-for', 'x-forwarded-user', 'forwarded', 'cookie', 'x-real-ip');
+  });
+
+  it("forwards the cookies that are not the gateway's", async () => {
+    const { url } = await gatewayTo([await listening(echo)]);
+    const Cookie = '__Host-ordermill=a; basket=1; ordermill-sign-in=b; ordermill=c; __Host-ordermill-sign-in=d; theme=dark';
+    const { headers } = await echoed(await fetch(`${url}/api/orders`, { headers: { Cookie } }));
+    expect(headers['cookie']).to.equal('basket=1; theme=dark');
   });
 
   it('forwards a valid trace context, and removes an invalid one', async () => {

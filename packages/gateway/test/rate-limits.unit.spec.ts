@@ -1,9 +1,29 @@
 import type { IncomingMessage } from 'node:http';
 import { expect } from 'chai';
-import { addressOf } from '../src/rate-limits.js';
+import { findClient } from '../src/client.js';
+import { networkOf } from '../src/rate-limits.js';
+
+const requestFrom = (remoteAddress: string, headers: object) => ({ socket: { remoteAddress }, headers }) as IncomingMessage;
 
 const addressFrom = (remoteAddress: string, hops = 0, forwardedFor?: string): string =>
-  addressOf({ socket: { remoteAddress }, headers: { 'x-forwarded-for': forwardedFor } } as unknown as IncomingMessage, hops);
+  networkOf(findClient(requestFrom(remoteAddress, { 'x-forwarded-for': forwardedFor }), hops, false).ip);
+
+describe('Client protocol', () => {
+  const protocolOf = (reported: string | undefined, hops: number, isHttpsOnly = false) =>
+    findClient(requestFrom('10.0.0.1', { 'x-forwarded-proto': reported }), hops, isHttpsOnly).protocol;
+
+  it('is what the trusted proxies report, not what the client adds', () => {
+    expect(protocolOf('https', 0)).to.equal('http');
+    expect(protocolOf('HTTPS', 1)).to.equal('https');
+    expect(protocolOf('https, http', 1)).to.equal('http');
+    expect(protocolOf('https, http', 2)).to.equal('https');
+  });
+
+  it('is https behind a proxy if the public URL is https', () => {
+    expect(protocolOf(undefined, 1, true)).to.equal('https');
+    expect(protocolOf('http', 1, true)).to.equal('https');
+  });
+});
 
 describe('Client address', () => {
   it('is the address of the connection if no proxy is trusted', () => {

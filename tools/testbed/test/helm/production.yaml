@@ -809,6 +809,11 @@ spec:
                 secretKeyRef:
                   name: ordermill-postgresql-gateway
                   key: password
+            - name: IDEMPOTENCY_SECRET
+              valueFrom:
+                secretKeyRef:
+                  name: ordermill
+                  key: idempotency-secret
             - name: OIDC_CLIENT_SECRET
               valueFrom:
                 secretKeyRef:
