@@ -96,8 +96,7 @@ export const ${name}Settings = z.object({});
 
 export const migrations: readonly Migration[] = [];
 `,
-  [`${name}-core/src/adapters/http/routes.ts`]: `import type { Resolve } from '@ordermill/service-kit';
-import { mount } from '@ordermill/service-kit/internal';
+  [`${name}-core/src/adapters/http/routes.ts`]: `import { mount, type Resolve } from '@ordermill/service-kit';
 
 export const ${name}Routes = (_get: Resolve) => mount({}, {});
 `,

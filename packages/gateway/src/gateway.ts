@@ -1,7 +1,7 @@
 import type { RequestListener } from 'node:http';
 import { forEveryService, serviceNames, servicePaths } from '@ordermill/contracts/internal';
 import { type AppMiddleware, createApp, type Logger } from '@ordermill/service-kit';
-import { ExplainedError, hasDocsHeader } from '@ordermill/service-kit/internal';
+import { clientHeader, ExplainedError, hasDocsHeader } from '@ordermill/service-kit/internal';
 import helmet from 'helmet';
 import type { AccessControl } from './access-control.js';
 import { docsRoutes } from './docs/routes.js';
@@ -40,7 +40,7 @@ export const createGateway = (options: GatewayOptions): RequestListener => {
   const { https, metrics, middleware } = accessControl;
   // The documents and the portal are public, so they come before access control.
   const all = [
-    docsRoutes(options.paymentGateway),
+    docsRoutes(options.paymentGateway, Object.values(services)),
     portal(log),
     ...middleware,
     removeUntrustedHeaders,
@@ -94,15 +94,19 @@ const announceDocs: AppMiddleware = ({ req: { headers } }, next) => {
 };
 
 // Services trust these headers, so a client must not set them.
-const untrustedHeaders = /^(?:forwarded|x-forwarded-.*|x-original-.*|x-real-ip|x-ordermill-.*|cookie)$/;
+const untrustedHeaders = /^(?:forwarded|x-forwarded-.*|x-original-.*|x-real-ip|x-ordermill-.*)$/;
+const ownCookie = /^\s*(?:__Host-)?ordermill(?:-sign-in)?\s*=/;
 
 // W3C Trace Context, 3.2.2: an id of zeros is invalid.
 const traceparent = /^(?!ff)[\da-f]{2}-(?!0{32})[\da-f]{32}-(?!0{16})[\da-f]{16}-[\da-f]{2}(?:-.*)?$/;
 const maxLength = { traceparent: 255, tracestate: 512 };
 
-/** Removes proxy headers, cookies, and an invalid trace context. */
+/** Removes proxy headers, the gateway's cookies, and an invalid trace context. Access control has already replaced `clientHeader`. */
 const removeUntrustedHeaders: AppMiddleware = ({ req: { headers } }, next) => {
-  for (const name of Object.keys(headers)) if (untrustedHeaders.test(name)) delete headers[name];
+  for (const name of Object.keys(headers)) if (untrustedHeaders.test(name) && name !== clientHeader) delete headers[name];
+  const cookies = headers.cookie?.split(';').filter((cookie) => !ownCookie.test(cookie)) ?? [];
+  if (cookies.length > 0) headers.cookie = cookies.join(';').trim();
+  else delete headers.cookie;
   const parent = String(headers['traceparent'] ?? '');
   const state = String(headers['tracestate'] ?? '');
   if (parent.length > maxLength.traceparent || !traceparent.test(parent)) delete headers['traceparent'];

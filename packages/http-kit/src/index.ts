@@ -27,7 +27,7 @@ export { idempotentId } from './idempotency.js';
 export { parseInput, parseRequestBody } from './input.js';
 export { createLogger, explainFailure, type Logger, type LogLevel, logLevels } from './log.js';
 export { addPoolMetrics } from './metrics.js';
-export { type Handlers, mount, type OperationRequest } from './mount.js';
+export { type Handlers, listOperations, mount, type OperationRequest } from './mount.js';
 export { drainInOrder, runProcess, serve, unlessStopping } from './serve.js';
 export { HttpServer } from './server.js';
 export { readStaticFiles, sendFile, staticFile } from './static-files.js';

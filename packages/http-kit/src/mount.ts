@@ -1,7 +1,8 @@
-import Router, { type RouterContext } from '@koa/router';
+import Router, { type RouterContext, type RouterMiddleware } from '@koa/router';
 import type { Operation } from '@ordermill/contracts/library';
 import { DomainError } from '@ordermill/kernel';
 import { z } from 'zod';
+import { readBody } from './body.js';
 import { parseInput, parseRequestBody } from './input.js';
 import { type Principal, principalOf, type PrincipalState, requireAnyRole } from './authentication.js';
 
@@ -14,6 +15,7 @@ export interface OperationRequest<
   readonly params: z.output<Params>;
   readonly query: z.output<Query>;
   readonly body: z.output<Body>;
+  /** Absent with the access `anyone`. */
   readonly user: Principal;
   readonly ctx: RouterContext<PrincipalState>;
 }
@@ -21,7 +23,7 @@ export interface OperationRequest<
 /** Returns the body of the response, or undefined if there is none or if the handler sends the response itself. */
 type Handler<Of> =
   Of extends Operation<infer Params, infer Query, infer Body>
-    ? (request: OperationRequest<Params, Query, Body>) => Promise<object | undefined | void>
+    ? (request: OperationRequest<Params, Query, Body>) => Promise<object | undefined | void> | object | undefined
     : never;
 
 /** One handler for each operation: a documented operation without a handler does not compile. */
@@ -41,9 +43,10 @@ export const mount = <Operations extends Readonly<Record<string, Operation>>>(
   for (const [name, operation] of sorted) {
     const handle = handlers[name] as Handler<Operation>;
     const path = operation.path.replaceAll(/\{(\w+)\}/g, ':$1');
-    router.register(path, [operation.method], async (ctx) => {
+    const serve: RouterMiddleware<PrincipalState> = async (ctx) => {
       if (operation.access === 'admin') requireAnyRole(ctx, ...(operation.alsoFor ?? []), 'admin');
       const { params, query, body = noBody } = operation;
+      ctx.status = defaultStatus(operation);
       const result = await handle({
         params: params ? parseParams(params, ctx.params) : {},
         query: query ? parseInput(query, ctx.query) : {},
@@ -52,14 +55,25 @@ export const mount = <Operations extends Readonly<Record<string, Operation>>>(
         ctx,
       });
       if (ctx.respond === false) return;
-      // Koa starts with 404: the handler has set no other status.
-      if (ctx.status === 404) ctx.status = defaultStatus(operation);
       if (result !== undefined) ctx.body = result;
       if (ctx.fresh) ctx.status = 304;
-    });
+    };
+    mounted.set(serve, { name, operation });
+    // For other operations, the body is read after the user's sign-in has been checked.
+    router.register(path, [operation.method], operation.access === 'anyone' ? [readBody, serve] : [serve]);
   }
   return router;
 };
+
+const mounted = new WeakMap<object, { readonly name: string; readonly operation: Operation }>();
+
+/** The operations that a router serves, also those of the routers that it uses, with the paths that it serves them at. */
+export const listOperations = (router: Router<PrincipalState> | undefined): readonly (readonly [name: string, Operation])[] =>
+  (router?.stack ?? []).flatMap((layer) => {
+    const found = mounted.get(layer.stack.at(-1) ?? layer);
+    const path = String(layer.path).replaceAll(/:(\w+)/g, '{$1}') as Operation['path'];
+    return found ? [[found.name, { ...found.operation, path }] as const] : [];
+  });
 
 const defaultStatus = ({ responses }: Operation): number =>
   Number(Object.keys(responses).find((status) => Number(status) < 300) ?? 200);

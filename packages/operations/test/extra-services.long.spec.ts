@@ -83,7 +83,7 @@ describe('The console with EXTRA_SERVICES', () => {
 
     const down = await erase({ mail: `postgres://127.0.0.1:${await freePort()}/none` });
     expect(down['detail']).to.include('The database of mail may hold events about the user');
-    expect(await erase()).to.deep.equal({ orders: 1 });
+    expect(await erase()).to.deep.equal({ orders: 1, uncoveredServices: ['inventory'] });
     expect((await pool.query('select data from eventing.event_log')).rows).to.deep.equal([
       { data: { email: 'erased', shelf: 7 } },
     ]);

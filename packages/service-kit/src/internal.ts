@@ -19,8 +19,6 @@ export {
   isReadByDeveloper,
   isSafeUrl,
   methodNotAllowed,
-  mount,
-  type OperationRequest,
   readBody,
   readStaticFiles,
   runChecks,
@@ -34,7 +32,7 @@ export { IssuerMismatch } from './auth/oidc.js';
 export { authSettings, createAuthenticator, type StaticAuth, warnAboutProvider, warnAboutStaticTokens } from './auth/settings.js';
 export { databaseNameOf, sharesDatabase, shopDatabaseSettings } from './config/databases.js';
 export { readHandlerDelays } from './config/handler-retries.js';
-export { approvalSettings, serviceNamesSetting } from './config/service-names.js';
+export { approvalSettings, findNameFault, serviceNamesSetting } from './config/service-names.js';
 export {
   brokerSettings,
   databaseSettings,
@@ -47,6 +45,7 @@ export {
 } from './config/settings.js';
 export { readShopSettings, requiredShopSettings, warnAboutShopSettings } from './config/shop.js';
 export { subscribersOf, webhookQueue } from './config/subscribers.js';
+export { type Client, clientHeader, createClientSigner } from './http/client.js';
 export { preventDnsRebinding, preventDnsRebindingBehindGateway } from './http/dns-rebinding.js';
 export { sendTable } from './http/export.js';
 export type { Cell, Table } from './http/spreadsheets.js';
@@ -63,3 +62,12 @@ export { adviseShopCommands, quoteForShell, runProgram } from './service/run-ser
 export type { Service, ServiceOptions } from './service/service-parts.js';
 export { VirtualHostGuard } from './service/virtual-host.js';
 export { ReplacedBindings } from './service/wiring.js';
+export {
+  type DescribedEvent,
+  type DescribedOperation,
+  type DescribedResponse,
+  describeOperation,
+  descriptionPath,
+  type ServiceDescription,
+} from './http/description.js';
+export type { PersonalDataAnswer, PersonalDataCoverage, PersonalDataRequest } from './typeorm/personal-data.js';

@@ -9,7 +9,9 @@ export const addUserCommands = (program: Command, connect: () => Session): void 
   users
     .command('export')
     .argument('<user>', 'user id, as ordermill orders shows it', trimmed)
-    .description('Print all data of a user as one JSON document: orders with their events, payments and vouchers.')
+    .description(
+      'Print all data of a user as one JSON document: orders with their events, payments, vouchers and the data of added services.',
+    )
     .action((userId: string) => exportUser(connect(), userId));
 
   users
@@ -25,9 +27,10 @@ export const addUserCommands = (program: Command, connect: () => Session): void 
 };
 
 const exportUser = async (session: Session, userId: string): Promise<void> => {
-  const data = await session.client.call(userOperations.exportUser, userExport, { params: { userId } });
+  const data = await session.client.call(userOperations.exportUser, userExport.loose(), { params: { userId } });
   printResult({ ...session, json: true }, data, []);
   if (data.orders.length === 0 && data.vouchers.length === 0) warnOfUnknownUser(session);
+  warnOfUncovered(session, data.uncoveredServices);
 };
 
 const eraseUser = async (session: Session, userId: string, isConfirmed: boolean): Promise<void> => {
@@ -36,7 +39,13 @@ const eraseUser = async (session: Session, userId: string, isConfirmed: boolean)
   const vouchers = erased.grantedVouchers ? ` and ${count(erased.grantedVouchers, 'granted voucher')}` : '';
   printResult(session, erased, [`Erased the personal data in ${count(erased.orders, 'order')}${vouchers}.`]);
   if (erased.orders === 0 && !erased.grantedVouchers) warnOfUnknownUser(session);
-  warn(session, 'This has not touched the data that your own services and extensions store. If you have any, erase it there.');
+  warnOfUncovered(session, erased.uncoveredServices);
+  warn(session, 'If an extension of a built-in service has tables of its own, erase the user there too.');
+};
+
+const warnOfUncovered = (session: Session, services: readonly string[] = []): void => {
+  if (services.length > 0)
+    warn(session, `This has not reached the tables of ${services.join(', ')}. Give each of these services personalData.`);
 };
 
 /** Customers ask by name or email. An empty result for one of those must not look like a finished task. */

@@ -19,10 +19,15 @@ describe('ordermill users', () => {
     expect((await api.ordermill(['users', 'erase', 'ann@example.org', '--yes'])).stderr).to.contain('orders --search');
   });
 
-  it("says that an erasure has not touched the data of a team's own services", async () => {
-    api.answerWith([200, { orders: 2 }]);
+  it('prints the data of added services, and names the tables that were not reached', async () => {
+    const data = { userId: 'ann', orders: [], payments: [], vouchers: [], events: [], loyalty: 407, uncoveredServices: ['mail'] };
+    api.answerWith([200, data]);
+    const exported = await api.ordermill(['users', 'export', 'ann']);
+    expect(JSON.parse(exported.stdout)).to.deep.equal(data);
+    expect(exported.stderr).to.contain('not reached the tables of mail');
+    api.answerWith([200, { orders: 2, uncoveredServices: ['mail'] }]);
     const { stderr } = await api.ordermill(['users', 'erase', 'ann', '--yes']);
-    expect(stderr).to.contain('not touched the data that your own services and extensions store');
+    expect(stderr).to.contain('not reached the tables of mail').and.contain('an extension');
   });
 
   it('erases a user only after a yes', async () => {

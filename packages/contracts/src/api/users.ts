@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { userId } from '../events/fields.js';
+import { notPersonal } from '../events/personal.js';
 import { defineOperation } from '../library/operation.js';
 import { orderNote } from './back-office.js';
 import { archivedEvent } from './events.js';
@@ -7,6 +8,14 @@ import { orderResponse } from './orders.js';
 import { paymentResponse } from './payments.js';
 import { voucherResponse } from './vouchers.js';
 
+const uncoveredServices = z
+  .array(notPersonal(z.string().meta({ examples: ['inventory'] })))
+  .exactOptional()
+  .meta({
+    description: 'Added services whose tables were not reached, because they have no `personalData`. Absent if there are none.',
+  });
+
+/** An added service with `personalData` has a further field under its name. */
 export const userExport = z.object({
   userId,
   orders: z.array(orderResponse),
@@ -18,6 +27,7 @@ export const userExport = z.object({
   events: z.array(archivedEvent).meta({
     description: 'The history of these orders and vouchers, oldest first. The `subject` is the order, or a granted voucher.',
   }),
+  uncoveredServices,
 });
 
 export const userErasure = z.object({
@@ -26,6 +36,7 @@ export const userErasure = z.object({
     .int()
     .exactOptional()
     .meta({ description: 'Granted vouchers that had the id of the user. Absent if there were none.' }),
+  uncoveredServices,
 });
 
 export type UserExport = z.infer<typeof userExport>;
@@ -42,7 +53,12 @@ export const userOperations = {
     ...common,
     method: 'get',
     summary: 'Get everything that is stored about a user',
-    responses: { 200: { description: 'Orders, payments and vouchers with all events.', body: userExport } },
+    responses: {
+      200: {
+        description: 'Orders, payments and vouchers with all events, and the data of each added service under its name.',
+        body: userExport,
+      },
+    },
     problems: ['invalid_id'],
     examples: { demo: { summary: 'A user', params: { userId: 'demo' }, leadsTo: 200 } },
   }),

@@ -38,15 +38,16 @@ export interface Operation<
   Query extends z.ZodObject = z.ZodObject,
   Body extends z.ZodType = z.ZodType,
 > {
-  readonly method: 'get' | 'post' | 'delete';
+  readonly method: 'get' | 'post' | 'put' | 'patch' | 'delete';
   /** As in OpenAPI: `/api/orders/{id}`. */
   readonly path: `/${string}`;
-  readonly tag: 'Orders' | 'Payments' | 'Vouchers' | 'Events' | 'Operations' | 'Session' | 'Health';
+  /** The heading under which `/docs` lists it. */
+  readonly tag: string;
   readonly summary: string;
   readonly description?: string;
   readonly access: 'anyone' | 'user' | 'admin';
   /** With the access `admin`: other roles that have access too. */
-  readonly alsoFor?: readonly Role[];
+  readonly alsoFor?: readonly string[];
   /** The setting without which the route does not exist. */
   readonly onlyWith?: 'AUTH_MODE=static' | 'AUTH_MODE=oidc' | 'PAYMENT_GATEWAY=stripe' | 'PAYMENT_GATEWAY=simulated';
   readonly params?: Params;
@@ -71,8 +72,8 @@ export const defineOperation = <
   Query extends z.ZodObject = Nothing,
   Body extends z.ZodType = Nothing,
 >(
-  operation: Operation<Params, Query, Body>,
-): Operation<Params, Query, Body> => operation;
+  operation: Omit<Operation<Params, Query, Body>, 'examples'> & Partial<Pick<Operation<Params, Query, Body>, 'examples'>>,
+): Operation<Params, Query, Body> => ({ examples: {}, ...operation });
 
 /** Ids that the examples use. */
 export const exampleIds = {

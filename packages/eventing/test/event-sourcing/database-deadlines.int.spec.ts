@@ -56,7 +56,7 @@ describe('Database, when a statement takes longer than the deadline', () => {
 
   it('lets a migration and a query of the user finish', async () => {
     await database.revert();
-    lateText = 'add column origin';
+    lateText = 'create table eventing.personal_data';
     await database.migrate();
     expect(lateText).to.equal(undefined);
     lateText = 'notes';

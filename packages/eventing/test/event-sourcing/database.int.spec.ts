@@ -218,6 +218,6 @@ for (const [release, statements] of Object.entries({ 'the first release': oldest
         text: `select timers.service as timer, inbox.service as handled, (select count(*)::int from migrations) as migrations
                from eventing.timers, eventing.inbox`,
       });
-      expect(services).to.deep.equal([{ timer: 'account', handled: 'account', migrations: 4 }]);
+      expect(services).to.deep.equal([{ timer: 'account', handled: 'account', migrations: 5 }]);
     });
   });

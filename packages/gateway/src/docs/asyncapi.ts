@@ -1,7 +1,8 @@
-import { catalog, type EventType } from '@ordermill/contracts';
+import { catalog } from '@ordermill/contracts';
 import { dataSchemaOf, namesOf, servicesOf } from '@ordermill/eventing/event-sourcing';
+import type { DescribedEvent, ServiceDescription } from '@ordermill/service-kit/internal';
 import { z } from 'zod';
-import { type JsonSchema, sampleOf, toJsonSchemas, version } from './schemas.js';
+import { type JsonSchema, sampleOf, schemasOf, toJsonSchemas, version } from './schemas.js';
 
 const namespace = 'ordermill';
 const { exchange } = namesOf(namespace, '');
@@ -16,11 +17,13 @@ ignore it. Messages are persistent. Their AMQP properties \`messageId\`, \`type\
 event. Messages that a service cannot handle wait in \`${namespace}.SERVICE.dlq\` for an operator.`;
 
 /** The events as AsyncAPI 3.0, generated from the schemas that validate them. */
-export const asyncApi = (): object => {
+export const asyncApi = (added: readonly ServiceDescription[] = []): object => {
+  const events = listEvents(added);
   const channels: Record<string, object> = {};
   const operations: Record<string, object> = {};
-  for (const { type, source } of Object.values(catalog)) {
+  for (const { type, source } of events) {
     channels[type] = eventChannel(type);
+    if (source === undefined) continue;
     operations[`send.${type}`] = {
       action: 'send',
       channel: { $ref: `#/channels/${type}` },
@@ -47,7 +50,10 @@ export const asyncApi = (): object => {
     servers: { broker: { host: 'localhost:5672', protocol: 'amqp', description: 'RabbitMQ 3.10 or later, at AMQP_URL.' } },
     channels,
     operations,
-    components: eventMessages(),
+    components: {
+      schemas: { ...Object.fromEntries(events.map(({ type, payload }) => [type, payload])), ...schemasOf(added) },
+      messages: Object.fromEntries(events.map((event) => [event.type, messageOf(event)])),
+    },
   };
 };
 
@@ -78,25 +84,34 @@ const queueChannel = (service: string, queue: string, types: readonly string[]) 
   },
 });
 
-/** The events of the catalog as messages, and the JSON Schemas of their payloads, by type. */
-export const eventMessages = () => {
-  const types = Object.keys(catalog) as EventType[];
-  const payloads = Object.fromEntries(types.map((type) => [type, payloadOf(type)]));
-  const { components: schemas } = toJsonSchemas(payloads, [], { io: 'output', target: 'draft-07' });
-  const messages = types.map((type) => [type, messageOf(type, schemas[type] ?? {})] as const);
-  return { schemas, messages: Object.fromEntries(messages) };
+interface DocumentedEvent extends Omit<DescribedEvent, 'data'> {
+  /** The schema of the whole event. */
+  readonly payload: JsonSchema;
+}
+
+/** The shop's events, and those of added services. If several services list a type, its publisher describes it. */
+export const listEvents = (added: readonly ServiceDescription[]): readonly DocumentedEvent[] => {
+  const ofShop = Object.values(catalog).map(({ data, subject, ...event }) => {
+    const fields = { subject: subject.meta({ ...subject.meta(), description: 'The id of the order.' }), data };
+    return { ...event, payload: payloadOf(event, fields) };
+  });
+  const listed = added.flatMap(({ events }) => events).toSorted((a, b) => Number(Boolean(a.source)) - Number(Boolean(b.source)));
+  const ofServices = [...new Map(listed.map((event) => [event.type, event])).values()].map(({ data, ...event }) => {
+    const envelope = payloadOf(event, {});
+    return { ...event, payload: { ...envelope, properties: { ...envelope.properties, data } } };
+  });
+  return [...ofShop, ...ofServices];
 };
 
-const payloadOf = (type: EventType) => {
-  const { source, data, subject } = catalog[type];
-  return z.object({
+const payloadOf = (event: Omit<DescribedEvent, 'data'>, fields: z.ZodRawShape): JsonSchema => {
+  const payload = z.object({
     ...attributes,
-    type: z.literal(type),
-    source: z.literal(source),
-    subject: subject.meta({ ...subject.meta(), description: 'The id of the order.' }),
-    dataschema: z.literal(dataSchemaOf(type, catalog[type].version)),
-    data,
+    type: z.literal(event.type),
+    source: event.source === undefined ? attributes.source : z.literal(event.source),
+    dataschema: z.literal(dataSchemaOf(event.type, event.version)),
+    ...fields,
   });
+  return toJsonSchemas({}, [payload], { io: 'output', target: 'draft-07' }).schemaOf(payload);
 };
 
 const exampleId = '01a1fcab-9c3d-7b20-8e15-4f6a7b8c9d0e';
@@ -135,14 +150,17 @@ const attributes = {
     .meta({ examples: ['00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01'] }),
 };
 
-const messageOf = (type: EventType, schema: JsonSchema) => ({
-  name: type,
-  title: type,
-  summary: catalog[type].description,
-  description: `Version ${catalog[type].version}. Published by the service ${catalog[type].source.slice(1)}.`,
+export const describeOrigin = (event: DocumentedEvent): string =>
+  `Version ${event.version}. Published by ${event.source === undefined ? 'another program' : `the service ${event.source.slice(1)}`}.`;
+
+const messageOf = (event: DocumentedEvent) => ({
+  name: event.type,
+  title: event.type,
+  summary: event.description,
+  description: describeOrigin(event),
   contentType: 'application/cloudevents+json',
   correlationId: { location: '$message.payload#/correlationid' },
-  payload: { $ref: `#/components/schemas/${type}` },
-  bindings: { amqp: { messageType: type } },
-  examples: [{ name: 'example', payload: sampleOf(schema, {}) }],
+  payload: { $ref: `#/components/schemas/${event.type}` },
+  bindings: { amqp: { messageType: event.type } },
+  examples: [{ name: 'example', payload: sampleOf(event.payload, {}) }],
 });

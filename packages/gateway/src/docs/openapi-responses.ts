@@ -1,12 +1,11 @@
 import { STATUS_CODES } from 'node:http';
-import { type Operation, type OperationResponse, type Problem, type ProblemCode, problems } from '@ordermill/contracts';
+import { type Problem, type ProblemCode, problems } from '@ordermill/contracts';
 import type { ProblemMeaning } from '@ordermill/contracts/internal';
+import type { DescribedOperation, DescribedResponse } from '@ordermill/service-kit/internal';
 import { componentOf, type JsonSchema } from './schemas.js';
 
 interface ResponseOptions {
-  readonly operation: Operation;
-  /** The schema of a response's body. */
-  readonly schemaOf: (response: OperationResponse) => JsonSchema;
+  readonly operation: DescribedOperation;
   readonly sampleOf: (schema: JsonSchema) => unknown;
 }
 
@@ -24,12 +23,12 @@ export const responsesOf = (options: ResponseOptions): Record<string, object> =>
   return Object.fromEntries([...errors, ...results]);
 };
 
-const resultResponse = (status: number, response: OperationResponse, { operation, schemaOf, sampleOf }: ResponseOptions) => {
+const resultResponse = (status: number, response: DescribedResponse, { operation, sampleOf }: ResponseOptions) => {
   const { description, contentType = 'application/json', binaryType } = response;
   const described = { description, headers: headersOf(status, operation, response.headers) };
-  if (response.events) return { ...described, content: { [contentType]: eventStream(schemaOf(response), sampleOf) } };
+  if (response.events) return { ...described, content: { [contentType]: eventStream(response.events, sampleOf) } };
   if (!response.body) return described;
-  const schema = schemaOf(response);
+  const schema = response.body;
   const leading = Object.entries(operation.examples).filter(([, { leadsTo }]) => leadsTo === status);
   const value = sampleOf(schema);
   const examples = Object.fromEntries(leading.map(([name, { summary }]) => [name, { summary, value }]));
@@ -47,7 +46,7 @@ const eventStream = (schema: JsonSchema, sampleOf: ResponseOptions['sampleOf']) 
   };
 };
 
-const errorResponse = (status: number, codes: readonly ProblemCode[], operation: Operation) => {
+const errorResponse = (status: number, codes: readonly ProblemCode[], operation: DescribedOperation) => {
   const examples = codes.flatMap((code) => {
     const leading = Object.entries(operation.examples).filter(([, { leadsTo }]) => leadsTo === code);
     const names = leading.length > 0 ? leading.map(([name]) => name) : [code];
@@ -79,14 +78,11 @@ const problemOf = (code: ProblemCode): Problem => {
   };
 };
 
-/** Whether the operation accepts an Idempotency-Key. */
-export const isRepeatable = ({ method, access }: Operation): boolean => method === 'post' && access !== 'anyone';
-
 /** Whether the operation counts towards the rate limits. Only the gateway's probes and metrics do not. */
-const isLimited = ({ path }: Operation): boolean => !['/health/live', '/health/ready', '/metrics'].includes(path);
+const isLimited = ({ path }: DescribedOperation): boolean => !['/health/live', '/health/ready', '/metrics'].includes(path);
 
 /** Whether a browser can call the operation only from a page of this site. */
-const isSameOriginOnly = ({ method, access, path }: Operation): boolean =>
+const isSameOriginOnly = ({ method, access, path }: DescribedOperation): boolean =>
   method !== 'get' && (access !== 'anyone' || path.startsWith('/auth/'));
 
 const apiProblems: readonly ProblemCode[] = [
@@ -107,7 +103,7 @@ const bodyProblems: readonly ProblemCode[] = [
 ];
 const keyProblems: readonly ProblemCode[] = ['invalid_request', 'idempotency_key_reused', 'concurrent_update'];
 
-const problemsOf = (operation: Operation): ProblemCode[] => {
+const problemsOf = (operation: DescribedOperation): ProblemCode[] => {
   const { access, method, params, query, headers, body, problems: own = [] } = operation;
   const possible: readonly (readonly [boolean, readonly ProblemCode[]])[] = [
     [true, ['invalid_path', 'internal_error']],
@@ -118,7 +114,7 @@ const problemsOf = (operation: Operation): ProblemCode[] => {
     [params !== undefined, ['invalid_id']],
     [query !== undefined || headers !== undefined, ['invalid_request']],
     [body !== undefined || method === 'post', bodyProblems],
-    [isRepeatable(operation), keyProblems],
+    [operation.isRepeatable, keyProblems],
     [true, own],
   ];
   return [...new Set(possible.flatMap(([applies, codes]) => (applies ? codes : [])))];
@@ -174,8 +170,8 @@ const errorHeaders: Readonly<Record<number, readonly HeaderName[]>> = {
 // The errors that are stored under an Idempotency-Key, as results are.
 const replayedErrors: ReadonlySet<number> = new Set([402, 409, 422]);
 
-const headersOf = (status: number, operation: Operation, own: readonly HeaderName[] = []) => {
-  const isReplayed = isRepeatable(operation) && (status < 300 || replayedErrors.has(status));
+const headersOf = (status: number, operation: DescribedOperation, own: readonly HeaderName[] = []) => {
+  const isReplayed = operation.isRepeatable && (status < 300 || replayedErrors.has(status));
   const names: readonly HeaderName[] = [
     ...own,
     ...(isReplayed ? (['Idempotent-Replayed'] as const) : []),

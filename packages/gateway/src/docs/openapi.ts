@@ -1,7 +1,8 @@
 import { type Operation, operations, type RequestExample } from '@ordermill/contracts';
 import { schemas } from '@ordermill/contracts/internal';
-import { isRepeatable, responseHeaders, responsesOf, shareResponses } from './openapi-responses.js';
-import { type JsonSchema, sampleOf, toJsonSchemas, version } from './schemas.js';
+import { type DescribedOperation, describeOperation, type ServiceDescription } from '@ordermill/service-kit/internal';
+import { responseHeaders, responsesOf, shareResponses } from './openapi-responses.js';
+import { type JsonSchema, sampleOf, schemasOf, toJsonSchemas, version } from './schemas.js';
 
 const tags = [
   { name: 'Orders', description: 'Place, follow and cancel orders.' },
@@ -55,7 +56,7 @@ const idempotencyKey = {
 } as const;
 
 /** The HTTP API as OpenAPI 3.1, generated from the schemas that validate its requests. */
-export const openApi = (paymentGateway?: string): object => {
+export const openApi = (paymentGateway?: string, added: readonly ServiceDescription[] = []): object => {
   // A shop with a payment provider of its own has neither Stripe's webhook nor the simulated payment page.
   const isCustom = paymentGateway === 'custom';
   const entries = Object.entries(operations).filter(
@@ -73,28 +74,32 @@ export const openApi = (paymentGateway?: string): object => {
   const input = toJsonSchemas(isCustom ? requestsWithoutStripe : schemas.requests, inputs, { io: 'input', target });
   const output = toJsonSchemas(schemas.responses, outputs, { io: 'output', target });
 
-  const described = entries.map(([operationId, operation]) => ({
+  const convert = (schema: NonNullable<Operation['body']>, io: 'input' | 'output'): JsonSchema =>
+    (io === 'input' ? input : output).schemaOf(schema);
+  const byId: Readonly<Record<string, DescribedOperation>> = Object.fromEntries([
+    ...entries.map(([id, operation]) => [id, describeOperation(operation, convert, true)] as const),
+    ...added.flatMap((service) => Object.entries(service.operations)),
+  ]);
+  const described = Object.entries(byId).map(([operationId, operation]) => ({
     operationId,
     tags: [operation.tag],
     summary: operation.summary,
     ...descriptionOf(operation),
     security: operation.access === 'anyone' ? [] : [{ bearer: [] }, { session: [] }],
-    ...inputOf(operation, input.schemaOf),
-    responses: responsesOf({
-      operation,
-      schemaOf: ({ body, events }) => {
-        const schema = body ?? events;
-        return schema ? output.schemaOf(schema) : {};
-      },
-      sampleOf: (schema) => sampleOf(schema, output.components),
-    }),
+    ...inputOf(operation),
+    responses: responsesOf({ operation, sampleOf: (schema) => sampleOf(schema, output.components) }),
   }));
   const { operations: documented, responses } = shareResponses(described);
   const paths: Record<string, Record<string, object>> = {};
   for (const operation of documented) {
-    const { method = 'get', path = '' } = operations[operation.operationId] ?? {};
+    const { method = 'get', path = '' } = byId[operation.operationId] ?? {};
     (paths[path] ??= {})[method] = operation;
   }
+  const addedTags = new Set(
+    Object.values(byId)
+      .map(({ tag }) => tag)
+      .filter((tag) => !tags.some(({ name }) => name === tag)),
+  );
 
   return {
     openapi: '3.1.1',
@@ -106,10 +111,10 @@ export const openApi = (paymentGateway?: string): object => {
       license: { name: 'MIT', identifier: 'MIT' },
     },
     servers: [{ url: '/', description: 'This gateway.' }],
-    tags,
+    tags: [...tags, ...[...addedTags].map((name) => ({ name }))],
     paths,
     components: {
-      schemas: { ...input.components, ...output.components },
+      schemas: { ...input.components, ...output.components, ...schemasOf(added) },
       parameters: { IdempotencyKey: idempotencyKey },
       responses,
       headers: responseHeaders,
@@ -118,7 +123,12 @@ export const openApi = (paymentGateway?: string): object => {
   };
 };
 
-const descriptionOf = ({ description: own, access, alsoFor = [], onlyWith }: Operation): { readonly description?: string } => {
+const descriptionOf = ({
+  description: own,
+  access,
+  alsoFor = [],
+  onlyWith,
+}: DescribedOperation): { readonly description?: string } => {
   const lines = [
     ...(own ? [own] : []),
     ...(access === 'admin' ? [`Needs the role \`${[...alsoFor, 'admin'].join('` or `')}\`.`] : []),
@@ -130,18 +140,18 @@ const descriptionOf = ({ description: own, access, alsoFor = [], onlyWith }: Ope
 type Examples = Operation['examples'];
 
 /** The parameters and the body of an operation. */
-const inputOf = (operation: Operation, schemaOf: (schema: NonNullable<Operation['body']>) => JsonSchema): object => {
+const inputOf = (operation: DescribedOperation): object => {
   const { params, query, headers, body, examples } = operation;
   const parameters = Object.entries({ params, query, headers }).flatMap(([place, schema]) =>
-    schema ? parametersIn(place as keyof typeof locations, schemaOf(schema), examples) : [],
+    schema ? parametersIn(place as keyof typeof locations, schema, examples) : [],
   );
-  const repeatable = isRepeatable(operation) ? [{ $ref: '#/components/parameters/IdempotencyKey' }] : [];
+  const repeatable = operation.isRepeatable ? [{ $ref: '#/components/parameters/IdempotencyKey' }] : [];
   return {
     parameters: [...parameters, ...repeatable],
     ...(body && {
       requestBody: {
         required: !operation.bodyOptional,
-        content: { 'application/json': { schema: schemaOf(body), ...examplesOf(examples, (example) => example.body) } },
+        content: { 'application/json': { schema: body, ...examplesOf(examples, (example) => example.body) } },
       },
     }),
   };

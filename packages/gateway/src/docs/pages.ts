@@ -1,6 +1,8 @@
-import { catalog, type EventType } from '@ordermill/contracts';
-import { eventMessages } from './asyncapi.js';
-import { isSchema, type JsonSchema } from './schemas.js';
+import { catalog } from '@ordermill/contracts';
+import type { Catalog } from '@ordermill/eventing/event-sourcing';
+import type { ServiceDescription } from '@ordermill/service-kit/internal';
+import { describeOrigin, listEvents } from './asyncapi.js';
+import { isSchema, type JsonSchema, sampleOf } from './schemas.js';
 
 /** Swagger UI writes style attributes, and embeds its icons in the page. */
 export const contentSecurityPolicy = [
@@ -28,23 +30,23 @@ export const apiPage = (): string =>
   );
 
 /** The page of events: every type with its fields and an example. It needs no script. */
-export const eventsPage = (): string => {
-  const { schemas, messages } = eventMessages();
-  const types = Object.keys(catalog) as EventType[];
-  const sections = types.map((type) => {
-    const { description, source, version, consumers } = catalog[type];
-    const [example] = messages[type]?.examples ?? [];
+export const eventsPage = (added: readonly ServiceDescription[]): string => {
+  const events = listEvents(added);
+  const types = events.map(({ type }) => escapeHtml(type));
+  const sections = events.map((event) => {
+    const type = escapeHtml(event.type);
+    const consumers = (catalog as Catalog)[event.type]?.consumers;
     return `<section aria-labelledby="${type}">
       <h2 id="${type}">${type}</h2>
-      <p>${description}</p>
-      <p>Version ${version}, published by ${source.slice(1)}, handled by ${consumers.join(', ') || 'no service'}.</p>
+      <p>${escapeHtml(event.description)}</p>
+      <p>${escapeHtml(describeOrigin(event))}${consumers ? ` Handled by ${consumers.join(', ') || 'no built-in service'}.` : ''}</p>
       <div class="wide">
         <table>
           <thead><tr><th scope="col">Field</th><th scope="col">Type</th><th scope="col">Present</th></tr></thead>
-          <tbody>${fieldRows(schemas[type] ?? {})}</tbody>
+          <tbody>${fieldRows(event.payload)}</tbody>
         </table>
       </div>
-      <details><summary>Example</summary><pre>${escapeHtml(JSON.stringify(example?.payload, null, 2))}</pre></details>
+      <details><summary>Example</summary><pre>${escapeHtml(JSON.stringify(sampleOf(event.payload, {}), null, 2))}</pre></details>
     </section>`;
   });
   return layout(

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import type { ServiceDescription } from '@ordermill/service-kit/internal';
 import { z } from 'zod';
 
 const manifest: unknown = JSON.parse(readFileSync(new URL('../../../package.json', import.meta.url), 'utf8'));
@@ -15,6 +16,9 @@ interface Conversion {
 }
 
 export const componentOf = (name: string): string => `#/components/schemas/${name}`;
+
+export const schemasOf = (added: readonly ServiceDescription[]): Components =>
+  Object.fromEntries(added.flatMap(({ schemas }) => Object.entries(schemas)));
 
 /** Converts schemas to JSON Schema. Named ones become components, and all schemas refer to them. */
 export const toJsonSchemas = (

@@ -1,9 +1,12 @@
 import { readFile } from 'node:fs/promises';
+import type { RequestListener } from 'node:http';
 import { catalog } from '@ordermill/contracts';
 import { expect } from 'chai';
 import { gatewayOf } from '../support/servers.js';
 
-const service = { listener: () => undefined, ready: () => Promise.resolve({ ok: true, checks: {} }) };
+// A service that has no description, as one of 0.11.0, is left out.
+const listener: RequestListener = (_request, response) => void response.writeHead(404).end();
+const service = { listener, ready: () => Promise.resolve({ ok: true, checks: {} }) };
 
 describe('API documents', () => {
   const get = async (path: string, headers: Record<string, string> = {}) =>
@@ -55,7 +58,7 @@ describe('API documents', () => {
   it('show every event with its fields and an example', async () => {
     const page = await (await get('/docs/events')).text();
     for (const [type, { source }] of Object.entries(catalog))
-      expect(page, type).to.match(new RegExp(`<h2 id="${type}">[^]*?published by ${source.slice(1)},`));
+      expect(page, type).to.match(new RegExp(`<h2 id="${type}">[^]*?Published by the service ${source.slice(1)}\\.`));
     for (const field of ['data.items[].price', 'data.decision.policy', 'traceparent'])
       expect(page, field).to.contain(`<code>${field}</code>`);
     expect(page).to.contain('&quot;specversion&quot;: &quot;1.0&quot;').and.not.contain('undefined');

@@ -3,8 +3,7 @@ import { anyApplication, type Extend, mountGuarded, type ServiceDatabase, type S
 import { crashTestOperations, userOperations } from '@ordermill/contracts/internal';
 import type { CrashTest, SystemProblem } from '@ordermill/contracts/library';
 import { DomainError } from '@ordermill/kernel';
-import type { AppMiddleware } from '@ordermill/service-kit';
-import { mount } from '@ordermill/service-kit/internal';
+import { type AppMiddleware, mount } from '@ordermill/service-kit';
 import { measureFailingEvents, measureLosses } from './event-metrics.js';
 import { measurePayments } from './payment-problems.js';
 import { shopApplication, shopNamespace } from './shop.js';

@@ -10,6 +10,7 @@ import type { PersonalData } from '@ordermill/service-kit/internal';
 import { grantedVouchersSql, voucherData } from '@ordermill/voucher-core/operations';
 import { v5, v7 } from 'uuid';
 import type { z } from 'zod';
+import { askServices, findAddedServices } from './added-services.js';
 import {
   blocked,
   expectAllHandled,
@@ -56,9 +57,19 @@ export const exportUser = async (userId: string, databases: readonly ServiceData
     rowsOf('payment').then((rows) => withRefundNotes(ofPayments, rows)),
     rowsOf('voucher'),
   ]);
-  const events = await exportEvents(databaseOf(databases, archiveService), (await readOrders(userId, databases)).ids);
-  return { userId, orders, notes, payments, vouchers, events };
+  const { ids, orderIds } = await readOrders(userId, databases);
+  const events = await exportEvents(databaseOf(databases, archiveService), ids);
+  const ofShop = { userId, orders, notes, payments, vouchers, events };
+  const { answering, uncovered } = await findAddedServices(await withoutMissing(databases));
+  const results = await askServices(answering, { export: { userId, orderIds } });
+  // A service can be named "notes".
+  const ofServices = results.map(
+    ([service, result]) => [Object.hasOwn(ofShop, service) ? `${service}Service` : service, result] as const,
+  );
+  return { ...ofShop, ...Object.fromEntries(ofServices), ...listUncovered(uncovered) };
 };
+
+const listUncovered = (services: string[]) => (services.length > 0 ? { uncoveredServices: services } : {});
 
 /**
  * Erases the personal data in the orders and granted vouchers that the user has now. Throws `erasure_blocked` while a service could write it again. Safe to repeat:
@@ -73,8 +84,11 @@ export const eraseUser = async (
   const databases = await withoutMissing(all.databases);
   const sources = { ...all, databases };
   const archive = databaseOf(databases, archiveService);
-  const { ids, open } = await readOrders(userId, databases);
-  if (ids.length === 0 && (await pseudonymOf(archive, userId)) === undefined) return { orders: 0 };
+  const { ids, orderIds, voucherIds, open } = await readOrders(userId, databases);
+  const { answering, uncovered } = await findAddedServices(databases);
+  // An added service may know a user who has no orders.
+  if (ids.length === 0 && answering.length === 0 && (await pseudonymOf(archive, userId)) === undefined)
+    return { orders: 0, ...listUncovered(uncovered) };
   if (open.length > 0)
     throw blocked(
       `These orders are not finished, or their payments are open: ${listOf(open)}. Deliver or cancel each, close its returns, and settle its invoice, refunds and disputes.`,
@@ -86,27 +100,30 @@ export const eraseUser = async (
   await expectNoRefusedEvents(ids, databases);
   await expectAllHandled(ids, sources);
   await expectNoNewEvents(ids, databases);
-  const rows = await databaseOf(databases, 'voucher').query<{ id: string }>({ text: grantedVouchersSql, values: [userId] });
-  const granted = new Set(rows.map(({ id }) => id));
-  const voucherIds = ids.filter((id) => granted.has(id));
-  const orderIds = ids.filter((id) => !granted.has(id));
   const pseudonym = await begin(archive, userId, actor);
   for (let from = 0; from < orderIds.length; from += ordersAtOnce)
     await eraseTypedReferences(databaseOf(databases, 'payment'), orderIds.slice(from, from + ordersAtOnce));
-  // The service that owns the subjects comes last, so that the next call still finds all of them after an interruption.
-  const eraseSubjects = async (subjects: readonly string[], owner: ViewOwner): Promise<void> => {
-    const isLast = ({ service }: ServiceDatabase): number => Number(service === owner);
-    for (const database of databases.toSorted((a, b) => isLast(a) - isLast(b)))
+  const eraseSubjects = async (subjects: readonly string[], isChosen: (service: string) => boolean): Promise<void> => {
+    for (const database of databases.filter(({ service }) => isChosen(service)))
       for (let from = 0; from < subjects.length; from += ordersAtOnce)
         await eraseIn(database, { userId, pseudonym, ids: subjects.slice(from, from + ordersAtOnce) }, cores[database.service]);
   };
-  await eraseSubjects(voucherIds, 'voucher');
-  await eraseSubjects(orderIds, 'order');
+  // The service that owns the subjects comes last, so that the next call still finds all of them after an interruption.
+  await eraseSubjects(voucherIds, (service) => service !== 'voucher');
+  await eraseSubjects(voucherIds, (service) => service === 'voucher');
+  await eraseSubjects(orderIds, (service) => service !== 'order');
+  // Their timers have the pseudonym by now, so none of them can store the user's id again.
+  await askServices(answering, { erase: { userId, orderIds, pseudonym } });
+  await eraseSubjects(orderIds, (service) => service === 'order');
   await expectNoRebuild(databases); // it may have read the old events
   await expectNoNewEvents(ids, databases); // a refund at the same time may have written the old data again
   await expectNoDeadLetters(userId, ids, sources); // a held event may have failed meanwhile
   await end(archive, userId);
-  return { orders: orderIds.length, ...(voucherIds.length > 0 && { grantedVouchers: voucherIds.length }) };
+  return {
+    orders: orderIds.length,
+    ...(voucherIds.length > 0 && { grantedVouchers: voucherIds.length }),
+    ...listUncovered(uncovered),
+  };
 };
 
 const missingDatabase = '3D000';
@@ -147,7 +164,10 @@ const readOrders = async (userId: string, databases: readonly ServiceDatabase[])
   });
   const orders = (await Promise.all(read)).flat();
   const idsOf = (rows: typeof orders): readonly string[] => [...new Set(rows.map(({ id }) => id))];
-  return { ids: idsOf(orders), open: idsOf(orders.filter(({ open }) => open)) };
+  const granted = new Set(idsOf(await databaseOf(databases, 'voucher').query({ text: grantedVouchersSql, values: [userId] })));
+  const ids = idsOf(orders);
+  const voucherIds = ids.filter((id) => granted.has(id));
+  return { ids, voucherIds, orderIds: ids.filter((id) => !granted.has(id)), open: idsOf(orders.filter(({ open }) => open)) };
 };
 
 const namespace = 'c0a5f6f4-1f0b-4b55-8a0e-0d8f3a6f7a51';

@@ -2,7 +2,6 @@
 import { inspect, types } from 'node:util';
 import { uuidRegex } from '@ordermill/contracts/internal';
 import { Clock, IdGenerator, SystemClock } from '@ordermill/kernel';
-import type { Token } from './wiring.js';
 
 /** The default `Clock`: the time of the system, plus how far tests have moved it with `advance`. */
 export class MovableClock extends SystemClock {
@@ -16,7 +15,7 @@ export class MovableClock extends SystemClock {
 }
 
 /** Wraps a team's Clock or IdGenerator in a check of its answers. Returns any other instance as it is. */
-export const guardKernelPort = (token: Token<unknown>, instance: unknown): unknown => {
+export const guardKernelPort = (token: unknown, instance: unknown): unknown => {
   if (token === Clock) return guardClock(instance as Clock);
   if (token === IdGenerator) return guardIds(instance as IdGenerator);
   return instance;

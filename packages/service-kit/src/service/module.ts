@@ -17,7 +17,7 @@ import { type Clock, SystemClock, Warnings } from '@ordermill/kernel';
 import type { z } from 'zod';
 import { guardKernelPort } from './kernel-ports.js';
 import type { Routers } from './routers.js';
-import { createContainer, type Resolve, type Token, type Wiring } from './wiring.js';
+import { type Resolve, ServiceContainer, type Token, type Wiring } from './wiring.js';
 
 /** Everything that is specific to one service. `runService` runs it with HTTP, a broker and a database. */
 export interface ServiceModule<Settings = unknown> {
@@ -97,7 +97,7 @@ export type Subscriptions<Service extends ServiceName> = {
   readonly [Type in ConsumedBy<Service>]: (event: CloudEvent<EventData<Type>>) => Promise<unknown>;
 };
 
-/** Creates the objects of a service on a database and a bus. Throws when a class needs one that is not bound. */
+/** Binds the classes of a service on a database and a bus. */
 export const wireService = <Settings>(
   module: { readonly name?: string; wire(wiring: Wiring, settings: Settings): void },
   settings: Settings,
@@ -105,16 +105,15 @@ export const wireService = <Settings>(
   bus: EventBus,
   warnings?: Warnings,
   clock: Clock = new SystemClock(),
-): Resolve =>
-  createContainer(
-    module.name,
-    (wiring) => {
-      wiring.value(Database, unitOfWork.database);
-      wiring.value(PostgresUnitOfWork, unitOfWork);
-      wiring.value(EventBus, bus);
-      if (warnings) wiring.value(Warnings, warnings);
-      module.wire(wiring, settings);
-    },
-    clock,
-    guardKernelPort,
-  );
+  container = new ServiceContainer(module.name),
+): Resolve => {
+  const bind = (wiring: Wiring): void => {
+    wiring.value(Database, unitOfWork.database);
+    wiring.value(PostgresUnitOfWork, unitOfWork);
+    wiring.value(EventBus, bus);
+    if (warnings) wiring.value(Warnings, warnings);
+    module.wire(wiring, settings);
+  };
+  container.wire(bind, clock, guardKernelPort);
+  return container.get;
+};

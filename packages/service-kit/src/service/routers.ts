@@ -1,5 +1,5 @@
 import type Router from '@koa/router';
-import { ExplainedError, type Logger, type PrincipalState } from '@ordermill/http-kit';
+import { ExplainedError, listOperations, type Logger, type PrincipalState } from '@ordermill/http-kit';
 import { reservedRoutes } from './reserved-routes.js';
 
 /** The HTTP routes of a service or an extension, with complete paths such as `/api/inventory/stock/:sku`. */
@@ -23,6 +23,15 @@ export const checkRoutes = (service: string, servicePath: string, added: Routers
   for (const [name, router] of Object.entries({ router: added.router, openRouter: added.openRouter })) {
     if (router !== undefined && !Array.isArray(router.stack))
       throw new ExplainedError(`${service}: ${name} must be a Router of @koa/router, not the result of its routes()`);
+    if (router?.host !== undefined || router?.exclusive)
+      throw new ExplainedError(
+        `${service}: remove the options host and exclusive from ${name}. They have no effect on a nested router`,
+      );
+    const [misplaced] = listOperations(router).find(([, { access }]) => (access === 'anyone') === (name === 'router')) ?? [];
+    if (misplaced !== undefined)
+      throw new ExplainedError(
+        `${service}: move the operation ${misplaced} out of ${name}. Those with the access "anyone" belong in openRouter, and all others in router`,
+      );
     if (router && canSkipMiddleware(router))
       throw new ExplainedError(
         `${service}: create routers that have a prefix and call use() with { sensitive: true }. Otherwise a path in capitals skips their middleware`,

@@ -15,6 +15,7 @@ import {
 import { DomainError } from '@ordermill/kernel';
 import type { Logger } from 'pino';
 import { authSettings, createAuthenticator } from '../auth/settings.js';
+import { trustGateway } from '../http/client.js';
 import { preventDnsRebindingBehindGateway } from '../http/dns-rebinding.js';
 import type { Resolve } from './wiring.js';
 
@@ -92,9 +93,9 @@ const withTimeout =
 export const createListener = (
   service: string,
   routes: readonly AppMiddleware[],
-  { ready, links }: { readonly ready: () => Promise<Readiness>; readonly links: AppMiddleware },
+  { ready, links, description }: { readonly ready: () => Promise<Readiness> } & Record<'links' | 'description', AppMiddleware>,
   { authenticate, env, log }: Pick<ServiceOptions, 'authenticate' | 'env' | 'log'>,
 ): RequestListener => {
   const guards = authenticate || routes.length === 0 ? [] : preventDnsRebindingBehindGateway(env);
-  return createApp({ service, log, ready, middleware: [links, ...guards, ...routes] });
+  return createApp({ service, log, ready, middleware: [trustGateway(env), links, description, ...guards, ...routes] });
 };

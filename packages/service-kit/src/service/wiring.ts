@@ -1,196 +1,161 @@
+import { Plugin, type PluginContext } from '@inversifyjs/plugin';
 import { newId } from '@ordermill/eventing/event-sourcing';
-import { ExplainedError } from '@ordermill/http-kit';
-import { Clock, IdGenerator, Warnings } from '@ordermill/kernel';
-import { Container, type ServiceIdentifier } from 'inversify';
-import { readDecorators, unwrapId } from './decorators.js';
-import { construct, describeMissingProperties, type Injector } from './injection.js';
+import { ExplainedError, explainFailure } from '@ordermill/http-kit';
+import { Clock, IdGenerator, isError, Warnings } from '@ordermill/kernel';
+import { Container, type GetOptions, type Newable, type ServiceIdentifier } from 'inversify';
+import { withListedArguments } from './listed-arguments.js';
 
 /** Stands for an instance: its class, or the abstract class of a port. */
 export type Token<Instance> = abstract new (...parameters: never[]) => Instance;
 
-type TokensOf<Parameters extends readonly unknown[]> = { [Index in keyof Parameters]: Token<Parameters[Index]> };
+/** The compiler can check only a class. */
+type Identifier<Instance> = Token<Instance> | string | symbol;
 
-/** Binds the classes of a service, one line each. The compiler checks the tokens against the constructor. A later binding replaces an earlier one. */
+/** Either one identifier for each parameter, or none if the parameters have decorators. */
+type Listed<Parameters extends readonly unknown[]> = { [Index in keyof Parameters]: Identifier<Parameters[Index]> } | [];
+
+/** Binds the classes of a service. `use`, `provide` and `value` take one line each, and replace an earlier binding. */
 export interface Wiring {
-  /**
-   * Creates `type` once, with the instances of `tokens` as its arguments. Properties and further parameters with Inversify's `@inject(Class)`
-   * get the service's instance of that class, unless they have a default. `@postConstruct` and `@preDestroy` methods are not called.
-   */
+  /** Lets Inversify create `type` once, with the instances of `tokens` as its arguments. Its decorators work too, also inherited ones. */
   readonly use: <Parameters extends unknown[]>(
     type: new (...parameters: Parameters) => object,
-    ...tokens: TokensOf<Parameters>
+    ...tokens: NoInfer<Listed<Parameters>>
   ) => void;
   /** As `use`, for the adapter of a port. */
   readonly provide: <Instance, Parameters extends unknown[]>(
-    port: Token<Instance>,
+    port: Identifier<Instance>,
     adapter: new (...parameters: Parameters) => Instance,
-    ...tokens: TokensOf<Parameters>
+    ...tokens: NoInfer<Listed<Parameters>>
   ) => void;
-  readonly value: <Instance>(token: Token<Instance>, instance: Instance) => void;
+  readonly value: <Instance>(token: Identifier<Instance>, instance: Instance) => void;
+  /** The service's Inversify container. Its default scope is `Singleton`. Singletons are created at the start, and deactivated at the stop. */
+  readonly container: Container;
 }
 
-/** Returns the instance of a class or port. */
-export type Resolve = <Instance>(token: Token<Instance>) => Instance;
+/** Returns the instance of a class, a port, a string or a symbol. */
+export type Resolve = <Instance>(token: Identifier<Instance>, options?: Pick<GetOptions, 'name' | 'tag'>) => Instance;
 
 /** Is bound in every service. With it, a module can check that its settings suit what an extension has replaced. */
 export abstract class ReplacedBindings {
-  /** Whether the token was bound more than once. */
+  /** Whether the token's first binding was replaced. */
   abstract has(token: Token<unknown>): boolean;
 }
 
-interface Binding {
-  /** The class that is created, for messages. */
-  readonly name: string;
-  readonly needs: readonly Token<unknown>[];
-  /** What the class's decorators ask for beyond `needs`. */
-  readonly injects: readonly unknown[];
-  /** Whether `create` may find a mistake, and must therefore run at the start. */
-  readonly isEager: boolean;
-  /** Logged at the start, unless a later binding replaces this one. */
-  readonly warnings?: readonly string[];
-  readonly create: (injector: Injector, parameters: readonly unknown[]) => unknown;
+/** Returns what a constructor gets in place of the instance of a replaced binding. `get` still returns the instance itself. */
+type Guard = (token: unknown, instance: unknown) => unknown;
+
+/** The Inversify container of one service. Call `wire`, then `start`, and finally `stop`. */
+export class ServiceContainer {
+  private readonly container = new Container({ defaultScope: 'Singleton' });
+  private readonly inspector = inspect(this.container);
+  private readonly firstBindings = new Map<unknown, number | undefined>();
+
+  constructor(private readonly service?: string) {}
+
+  /** Binds Clock, IdGenerator and Warnings, and then lets `bind` add or replace bindings. */
+  wire(bind: (wiring: Wiring) => void, clock: Clock, guard: Guard = (_token, instance) => instance): void {
+    const provide = (port: unknown, adapter: unknown, ...tokens: unknown[]): void => {
+      if (typeof adapter !== 'function') throw new TypeError(`use() or provide() needs classes. ${adviseOn(adapter)}`);
+      const ids = tokens.map(checkIdentifier);
+      const guarded = (instance: unknown, index: number): unknown =>
+        this.isReplaced(ids[index]) ? guard(ids[index], instance) : instance;
+      const create = (parameters: readonly unknown[]): object => Reflect.construct(adapter, parameters.map(guarded)) as object;
+      this.replace(port, (syntax) => syntax.to(withListedArguments(adapter as Newable, ids, create)));
+    };
+    const wiring: Wiring = {
+      use: (type, ...tokens) => provide(type, type, ...tokens),
+      provide,
+      value: (token, instance) => this.replace(token, (syntax) => syntax.toConstantValue(instance)),
+      container: this.container,
+    };
+    wiring.value(Clock, clock);
+    wiring.value(IdGenerator, { next: newId });
+    wiring.value(Warnings, console);
+    wiring.value(ReplacedBindings, { has: (token) => this.isReplaced(token) });
+    bind(wiring);
+    for (const id of this.inspector.bindingService.getNonParentBoundServices()) this.check(id);
+  }
+
+  /** Creates all singletons, so that a mistake stops the start, and so that `get` need not wait for an asynchronous `@postConstruct`. */
+  async start(): Promise<void> {
+    for (const id of this.inspector.bindingService.getNonParentBoundServices()) {
+      if (!this.bindingsOf(id).some(({ scope }) => scope === 'Singleton')) continue;
+      await this.container.getAllAsync(id).catch((error: unknown) => this.fail(id, error));
+    }
+  }
+
+  readonly get: Resolve = (token, options) => {
+    const id = checkIdentifier(token);
+    if (!this.container.isBound(id, options))
+      throw new ExplainedError(
+        `${nameOf(id)} is not bound in this service. Bind it in wire(), or get it from the service that has it`,
+      );
+    return this.container.get(id, options) as never;
+  };
+
+  /** Calls the `@preDestroy` methods and the deactivation handlers. */
+  stop(): Promise<void> {
+    return this.container.unbindAllAsync();
+  }
+
+  private replace(token: unknown, to: (syntax: ReturnType<Container['bind']>) => unknown): void {
+    const id = checkIdentifier(token);
+    to(this.container.rebind(id));
+    if (!this.firstBindings.has(id)) this.firstBindings.set(id, this.bindingsOf(id)[0]?.id);
+  }
+
+  private isReplaced(id: ServiceIdentifier | undefined): boolean {
+    return id !== undefined && this.bindingsOf(id).some((binding) => binding.id !== this.firstBindings.get(id));
+  }
+
+  private bindingsOf(id: ServiceIdentifier): readonly { id: number; scope?: string; implementationType?: Newable }[] {
+    return [...(this.inspector.bindingService.getNonParentBindings(id) ?? [])];
+  }
+
+  private check(id: ServiceIdentifier): void {
+    // A port names the one service that uses it. In any other service, its binding would silently do nothing.
+    const owner: unknown = Object.getOwnPropertyDescriptor(id, 'usedBy')?.value;
+    if (typeof owner === 'string' && this.service !== undefined && owner !== this.service)
+      throw new ExplainedError(
+        `${nameOf(id)} has no effect in the service ${this.service}. Bind it in an extension of the ${owner} service`,
+      );
+    for (const { implementationType: type } of this.bindingsOf(id))
+      if (type && keysOfInversify6.some((key) => Reflect.hasMetadata(key, type)))
+        throw new ExplainedError(
+          `${type.name} has decorators of Inversify 6 or earlier, which would be ignored. Update to Inversify 8, or bind an instance with value()`,
+        );
+  }
+
+  private fail(id: ServiceIdentifier, error: unknown): never {
+    const reason = isError(error) && error.cause ? `${error.message}: ${explainFailure(error.cause)}` : explainFailure(error);
+    throw new ExplainedError(`${nameOf(id)}, which wire() binds in ${this.service}, cannot be created: ${reason}`, {
+      cause: error,
+    });
+  }
 }
 
-type Bindings = ReadonlyMap<Token<unknown>, Binding>;
+const keysOfInversify6 = ['inversify:tagged', 'inversify:tagged_props', 'post_construct', 'pre_destroy'];
 
-/** Returns what a constructor gets in place of the instance of a replaced binding. `get` still returns the instance itself. */
-type Guard = (token: Token<unknown>, instance: unknown) => unknown;
-
-/** Creates an Inversify container with Clock, IdGenerator and the bindings of `wire`. Throws if a class cannot be created from them. */
-export const createContainer = (
-  service: string | undefined,
-  wire: (wiring: Wiring) => void,
-  clock: Clock,
-  guard?: Guard,
-): Resolve => {
-  const { bindings, replaced } = collectBindings(wire, clock);
-  if (service !== undefined) checkOwners(service, bindings);
-  checkComplete(bindings);
-  checkNoCycle(bindings);
-  const container = buildContainer(bindings, (token, instance) =>
-    guard && replaced.has(token) ? guard(token, instance) : instance,
-  );
-  return <Instance>(token: Token<Instance>): Instance => {
-    checkTokens('get()', [token]);
-    if (!bindings.has(token))
-      throw new ExplainedError(
-        `${token.name} is not bound in this service. Bind it in wire(), or get it from the service that has it`,
-      );
-    return container.get<Instance>(idOf(token));
-  };
-};
-
-const idOf = <Instance>(token: Token<Instance>): ServiceIdentifier<Instance> => token as ServiceIdentifier<Instance>;
-
-const buildContainer = (bindings: Bindings, guard: Guard): Container => {
-  const container = new Container({ defaultScope: 'Singleton' });
-  const warnings = [...bindings.values()].flatMap((binding) => binding.warnings ?? []);
-  for (const [token, { create, needs }] of bindings) {
-    const injector: Injector = {
-      port: token.name,
-      has: (id: Token<unknown>) => bindings.has(id) && !collectDependencies(bindings, id).has(token),
-      get: (id: Token<unknown>) => guard(id, container.get(idOf(id))),
-      warn: (message) => warnings.push(message),
-    };
-    const createGuarded = (...instances: unknown[]): unknown => {
-      const parameters = needs.map((needed, index) => guard(needed, instances[index]));
-      return create(injector, parameters);
-    };
-    container.bind(idOf(token)).toResolvedValue(createGuarded, needs.map(idOf));
-  }
-  for (const [token, { isEager, name }] of bindings) {
-    try {
-      if (isEager) container.get(idOf(token));
-    } catch (error) {
-      // The service may never use this class. If it does, `get` throws the error again.
-      warnings.push(`${name} could not be created at the start: ${String(error)}`);
-    }
-  }
-  for (const message of warnings) container.get(idOf(Warnings)).warn(message);
-  return container;
-};
-
-/** Returns `token` and everything that it needs or injects, directly or indirectly. */
-const collectDependencies = (bindings: ReadonlyMap<unknown, Binding>, token: unknown): ReadonlySet<unknown> => {
-  const found = new Set([token]);
-  // The loop also visits what it adds to the set.
-  for (const each of found) {
-    const { needs = [], injects = [] } = bindings.get(each) ?? {};
-    for (const dependency of [...needs, ...injects]) found.add(dependency);
-  }
-  return found;
-};
-
-const collectBindings = (wire: (wiring: Wiring) => void, clock: Clock) => {
-  const bindings = new Map<Token<unknown>, Binding>();
-  const replaced = new Set<Token<unknown>>();
-  const bind = (token: Token<unknown>, binding: Binding): void => {
-    if (bindings.has(token)) replaced.add(token);
-    bindings.set(token, binding);
-  };
-  const bindClass = (token: Token<unknown>, type: Token<unknown>, needs: readonly Token<unknown>[]): void => {
-    checkTokens('use() or provide()', [token, type, ...needs]);
-    const all = readDecorators(type);
-    const unlisted = { ...all, parameters: all.parameters.filter(({ member }) => Number(member) >= needs.length) };
-    const injects = [...unlisted.parameters, ...unlisted.properties].map(unwrapId);
-    const create: Binding['create'] = (injector, parameters) => construct(type, parameters, unlisted, injector);
-    bind(token, { name: type.name, needs, injects, isEager: injects.length > 0 || all.hasPostConstruct, create });
-  };
-  const wiring: Wiring = {
-    use: (type, ...tokens) => bindClass(type, type, tokens),
-    provide: (port, adapter, ...tokens) => bindClass(port, adapter, tokens),
-    value: (token, instance) => {
-      checkTokens('value()', [token]);
-      const warnings = describeMissingProperties(token.name, instance);
-      bind(token, { name: token.name, needs: [], injects: [], isEager: false, warnings, create: () => instance });
+/** Inversify shows a container's bindings only to plugins. */
+const inspect = (container: Container): PluginContext => {
+  let context: PluginContext | undefined;
+  container.register(
+    class extends Plugin<Container> {
+      load(): void {
+        // oxlint-disable-next-line no-underscore-dangle -- Inversify chose the name
+        context = this._context;
+      }
     },
-  };
-  wiring.value(Clock, clock);
-  wiring.value(IdGenerator, { next: newId });
-  wiring.value(Warnings, console);
-  wiring.value(ReplacedBindings, replaced);
-  wire(wiring);
-  return { bindings, replaced };
+  );
+  return context as PluginContext;
 };
 
-const checkTokens = (method: string, tokens: readonly unknown[]): void => {
-  for (const token of tokens) {
-    if (typeof token === 'function') continue;
-    const advice = token === undefined ? 'Check its import' : 'Bind an instance with value(Port, instance)';
-    throw new TypeError(`${method} needs classes, but got a value of type ${typeof token}. ${advice}`);
-  }
-};
+const nameOf = (id: ServiceIdentifier): string => (typeof id === 'function' ? id.name : String(id));
 
-/** A port names the one service that uses it in its static member `usedBy`. In any other service, its binding would silently do nothing. */
-const checkOwners = (service: string, bindings: Bindings): void => {
-  for (const token of bindings.keys()) {
-    const owner: unknown = Object.getOwnPropertyDescriptor(token, 'usedBy')?.value;
-    if (typeof owner === 'string' && owner !== service)
-      throw new ExplainedError(
-        `${token.name} has no effect in the service ${service}. Bind it in an extension of the ${owner} service`,
-      );
-  }
-};
+const adviseOn = (value: unknown): string =>
+  value === undefined ? 'Check the import of the one that is undefined' : 'Bind an instance with value(Port, instance)';
 
-const checkComplete = (bindings: Bindings): void => {
-  const missing: string[] = [];
-  for (const { name, needs } of bindings.values())
-    for (const needed of needs) if (!bindings.has(needed)) missing.push(`${name} needs ${needed.name}`);
-  if (missing.length > 0) throw new ExplainedError(`Add the missing bindings to wire(): ${missing.join(', ')}`);
-};
-
-const checkNoCycle = (bindings: Bindings): void => {
-  const checked = new Set<Token<unknown>>();
-  const visit = (token: Token<unknown>, path: readonly Token<unknown>[]): void => {
-    if (checked.has(token)) return;
-    if (path.includes(token)) {
-      const cycle = [...path.slice(path.indexOf(token)), token].map(({ name }) => name).join(' needs ');
-      throw new ExplainedError(
-        `Remove the cycle from wire(): ${cycle}. An adapter that replaces a port cannot also depend on that port`,
-      );
-    }
-    for (const needed of bindings.get(token)?.needs ?? []) visit(needed, [...path, token]);
-    checked.add(token);
-  };
-  for (const token of bindings.keys()) visit(token, []);
+const checkIdentifier = (token: unknown): ServiceIdentifier => {
+  if (['function', 'string', 'symbol'].includes(typeof token)) return token as ServiceIdentifier;
+  throw new TypeError(`A binding needs classes, strings or symbols, but got a value of type ${typeof token}. ${adviseOn(token)}`);
 };

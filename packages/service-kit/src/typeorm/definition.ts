@@ -12,6 +12,7 @@ import type { DatabaseSchema, Entity } from '../service/database.js';
 import type { NoEvents } from '../service/extend-service.js';
 import type { Routers } from '../service/routers.js';
 import type { Resolve, Wiring } from '../service/wiring.js';
+import type { PersonalDataAdapter } from './personal-data.js';
 
 /** The schemas of the shop's events, by type. */
 export type ShopEvents = { readonly [Type in keyof typeof catalog]: (typeof catalog)[Type]['data'] };
@@ -21,6 +22,11 @@ export type ShopEventing<Events extends EventSchemas = NoEvents> = Eventing<
   EntityManager,
   Omit<ShopEvents, keyof Events> & Events
 >;
+
+export interface AddedAdapters extends Routers {
+  /** Without it, each export and erasure says that it has not reached the service's tables. */
+  readonly personalData?: PersonalDataAdapter | undefined;
+}
 
 /** A service of your own, with ordinary TypeORM entities. */
 export interface TypeOrmServiceDefinition<Settings = unknown, Events extends EventSchemas = NoEvents> {
@@ -54,13 +60,13 @@ export interface TypeOrmServiceDefinition<Settings = unknown, Events extends Eve
    * the service stops, handlers have two seconds to finish before they are aborted and their events are delivered again.
    */
   readonly eventingOptions?: HandlingOptions & Pick<EventingOptions<EntityManager, Events>, 'maxTransactions' | 'extensions'>;
-  /** Binds the classes of the service. Clock, IdGenerator and TypeOrmUnitOfWork are bound already. */
+  /** Binds the classes of the service. Clock, IdGenerator, TypeOrmUnitOfWork and Eventing are bound already. */
   wire?(wiring: Wiring, settings: Settings): void;
   /**
-   * Registers handlers, and returns the routes if there are any. Call `get` here and not inside a handler, so that a missing binding
+   * Registers handlers, and returns the routes and `personalData` if there are any. Call `get` here and not inside a handler, so that a missing binding
    * stops the start.
    */
-  adapters(get: Resolve, eventing: ShopEventing<Events>): Routers | void;
+  adapters(get: Resolve, eventing: ShopEventing<Events>): AddedAdapters | void;
 }
 
 /** What `defineTypeOrmService` returns. `runService`, `startServices` and `runStandalone` take it. */

@@ -1,13 +1,14 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import Router from '@koa/router';
 import { catalog } from '@ordermill/contracts';
-import { createEventing, type Eventing, type EventSchemas } from '@ordermill/eventing';
+import { createEventing, Eventing, type EventSchemas, matchesTopic } from '@ordermill/eventing';
 import type { Database } from '@ordermill/eventing/event-sourcing';
-import { hosts, isConnectionError, unreachable } from '@ordermill/eventing/internal';
+import { hosts, isDatabaseOutage, unreachable, withDeadline } from '@ordermill/eventing/internal';
 import {
   addPoolMetrics,
   type AppMiddleware,
   authenticatedRoutes,
+  ExplainedError,
   type PrincipalState,
   readEnvironment,
   type Readiness,
@@ -17,18 +18,20 @@ import { DomainError } from '@ordermill/kernel';
 import type { EntityManager } from 'typeorm';
 import { approvalSettings } from '../config/service-names.js';
 import { dayMs, retentionSettings } from '../config/settings.js';
+import { descriptionRoutes } from '../http/description.js';
 import { checkKeys, checkNotAsync } from '../service/checks.js';
 import { retryWhileUnavailable } from '../service/database.js';
 import { checkReadiness, linkRoutes } from '../service/health.js';
 import { MovableClock } from '../service/kernel-ports.js';
 import { describePrecedence } from '../service/precedence.js';
-import { checkRoutes, type Routers } from '../service/routers.js';
+import { checkRoutes } from '../service/routers.js';
 import { authenticationOf, createListener, type Service, type ServiceOptions } from '../service/service-parts.js';
 import { defaultTimeoutMs } from '../service/timeouts.js';
 import { readListenUrl, warnAboutBackground } from '../service/wakeups.js';
-import { createContainer, type Wiring } from '../service/wiring.js';
-import { connectionLimitsOf, type TypeOrmService } from './definition.js';
+import type { ServiceContainer, Wiring } from '../service/wiring.js';
+import { type AddedAdapters, connectionLimitsOf, type TypeOrmService } from './definition.js';
 import { checkTables, prepareConsumers, warnAboutUndeclaredTypes } from './mistakes.js';
+import { PersonalDataRequests, recordCoverage } from './personal-data.js';
 import { AmbientUnitOfWork, TypeOrmUnitOfWork } from './unit-of-work.js';
 
 export interface TypeOrmServiceOptions extends Omit<ServiceOptions, 'bus'> {
@@ -44,6 +47,7 @@ const attachPollMs = 250;
 export const assembleTypeOrmService = async (
   module: TypeOrmService,
   database: Database,
+  container: ServiceContainer,
   options: TypeOrmServiceOptions,
 ): Promise<Service> => {
   const { name, definition } = module;
@@ -72,13 +76,17 @@ export const assembleTypeOrmService = async (
     onError: (err, context) => warnAboutBackground(log, err, 'a handler or background task failed', context),
   });
   let begin: (() => void) | undefined;
+  let patterns: readonly string[] = [];
   let movedTime = { offsetMs: 0 };
   hosts.set(eventing, {
     precedence: describePrecedence(name, broker !== undefined, options),
     onClock: (clock) => {
       movedTime = clock;
     },
-    onConsumers: (consumers) => prepareConsumers(name, consumers, isApprover),
+    onConsumers: (consumers) => {
+      prepareConsumers(name, consumers, isApprover);
+      patterns = consumers.flatMap((consumer) => consumer.patterns);
+    },
     deferStart: (start) => {
       begin = start;
     },
@@ -86,18 +94,29 @@ export const assembleTypeOrmService = async (
 
   const wire = (wiring: Wiring): void => {
     wiring.value(TypeOrmUnitOfWork, unitOfWork);
+    wiring.value<unknown>(Eventing, eventing);
     checkNotAsync(`${name}: the result of wire()`, definition.wire?.(wiring, settings));
   };
-  const get = createContainer(name, wire, new MovableClock(() => movedTime.offsetMs));
+  container.wire(wire, new MovableClock(() => movedTime.offsetMs));
+  await unlessStopping(container.start(), stopping);
+  const { get } = container;
   const returned = definition.adapters(get, eventing) ?? {};
   // An arrow function without braces returns the result of `on`.
   const isResultOfOn = 'on' in returned && !('routes' in returned);
-  const routers: Routers = isResultOfOn ? {} : returned;
-  checkKeys(`${name}: the result of adapters()`, routers, ['router', 'openRouter']);
+  const adapters: AddedAdapters = isResultOfOn ? {} : returned;
+  checkKeys(`${name}: the result of adapters()`, adapters, ['router', 'openRouter', 'personalData']);
+  const { personalData, ...routers } = adapters;
   checkRoutes(name, `/api/${name}`, routers);
   const routes: AppMiddleware[] = [];
   if (routers.openRouter) routes.push(withOutages(routers.openRouter).routes());
   if (routers.router) routes.push(authenticatedRoutes(withOutages(routers.router), authenticationOf(options)));
+
+  if (personalData && (typeof personalData.export !== 'function' || typeof personalData.erase !== 'function'))
+    throw new ExplainedError(`${name}: personalData needs the functions export(user) and erase(user)`);
+  const hasTables = (definition.migrations ?? []).length > 0 || (definition.entities ?? []).length > 0;
+  const withoutAdapter = hasTables ? 'missing' : 'no tables';
+  await retryWhileUnavailable(() => recordCoverage(database, personalData ? 'answers' : withoutAdapter), options);
+  const requests = personalData && new PersonalDataRequests(database, unitOfWork, personalData);
 
   const ready = (): Promise<Readiness> => {
     // Both checks share one reading of the status.
@@ -110,18 +129,34 @@ export const assembleTypeOrmService = async (
     });
   };
   const links = linkRoutes(name, database, options, () => eventing.status());
+  const handles = (type: string): boolean => patterns.some((pattern) => matchesTopic(pattern, type));
+  const description = descriptionRoutes({
+    service: name,
+    routers: [routers],
+    storesResponses: false,
+    events: definition.events,
+    handles,
+  });
   const removeMetrics = addPoolMetrics(name, database.pool);
 
   return {
     name,
     database,
     get,
-    listener: createListener(name, routes, { ready, links }, options),
+    listener: createListener(name, routes, { ready, links, description }, options),
     routes,
     ready,
     attach: () => unlessStopping(attach(eventing, options), stopping),
-    start: () => begin?.(),
-    drain: () => eventing.stop({ timeoutMs: stopTimeoutMs }),
+    start: () => {
+      begin?.();
+      requests?.start((err) => log.warn({ err }, 'the requests for personal data cannot be read, retrying'));
+    },
+    drain: async () => {
+      await Promise.all([
+        eventing.stop({ timeoutMs: stopTimeoutMs }),
+        requests && withDeadline(requests.drain(), stopTimeoutMs, () => undefined),
+      ]);
+    },
     close: () => {
       removeMetrics();
       return database.close();
@@ -145,7 +180,7 @@ const withOutages = (router: Router<PrincipalState>): Router<PrincipalState> =>
       try {
         await next();
       } catch (error) {
-        throw !(error instanceof DomainError) && isConnectionError(error) ? unreachable(error) : error;
+        throw !(error instanceof DomainError) && isDatabaseOutage(error) ? unreachable(error) : error;
       }
     })
     .use(router.routes());

@@ -1,20 +1,19 @@
-import type { EventBus, PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
-import { Clock } from '@ordermill/kernel';
+import { setImmediate as turn } from 'node:timers/promises';
+import { Clock, SystemClock } from '@ordermill/kernel';
 import { expect } from 'chai';
 import {
-  Container,
+  ContainerModule,
   decorate,
   inject,
+  injectable,
   LazyServiceIdentifier,
   multiInject,
   named,
   optional,
   postConstruct,
-  tagged,
-  unmanaged,
+  preDestroy,
 } from 'inversify';
-import type { Wiring } from '../../src/index.js';
-import { wireService } from '../../src/internal.js';
+import { ReplacedBindings, ServiceContainer, type Wiring } from '../../src/service/wiring.js';
 
 abstract class Port {
   abstract readonly dependency?: unknown;
@@ -27,164 +26,187 @@ class Stock {
 class Unbound extends Stock {}
 
 const stock = new Stock();
-const advice = 'value(Port, container.get(Adapter))';
 
-const start = (wire: (wiring: Wiring) => void) => {
-  const warnings: string[] = [];
-  const withStock = (wiring: Wiring): void => {
+const start = async (wire: (wiring: Wiring) => void) => {
+  const container = new ServiceContainer('depot');
+  container.wire((wiring) => {
     wire(wiring);
     wiring.value(Stock, stock);
-  };
-  const warn = (message: string) => warnings.push(message);
-  return { warnings, get: wireService({ wire: withStock }, {}, {} as PostgresUnitOfWork, {} as EventBus, { warn }) };
+  }, new SystemClock());
+  await container.start();
+  return container;
 };
 
-const dependencyOf = (adapter: new () => Port) => start(({ provide }) => provide(Port, adapter)).get(Port).dependency;
+const failureOf = (wire: (wiring: Wiring) => void) => start(wire).then(() => 'started', String);
 
-const newAdapter = () =>
-  class Adapter {
-    constructor(readonly dependency?: unknown) {}
-  };
+const dependencyOf = async (adapter: new () => Port, wire?: (wiring: Wiring) => void) => {
+  const { get } = await start((wiring) => {
+    wiring.provide(Port, adapter);
+    wire?.(wiring);
+  });
+  return get(Port).dependency;
+};
 
 type Decorator = ParameterDecorator & PropertyDecorator;
 
 const withProperty = (...decorators: Decorator[]) => {
-  const adapter = newAdapter();
-  for (const decorator of decorators) decorator(adapter.prototype, 'dependency');
-  return adapter;
+  class Adapter {
+    dependency?: unknown;
+  }
+  for (const decorator of decorators) decorator(Adapter.prototype, 'dependency');
+  return Adapter;
 };
 
 const withParameter = (...decorators: Decorator[]) => {
-  const adapter = newAdapter();
-  decorate(decorators, adapter, 0);
-  return adapter;
+  class Adapter {
+    constructor(readonly dependency?: unknown) {}
+  }
+  decorate(decorators, Adapter, 0);
+  return Adapter;
+};
+
+/** A class with a listed argument, whose lifecycle methods are asynchronous. */
+const withLifecycle = (calls: string[]) => {
+  class Connection {
+    constructor(readonly dependency: Stock) {}
+
+    async open() {
+      await turn();
+      calls.push('open');
+    }
+
+    async close() {
+      await turn();
+      calls.push('close');
+    }
+  }
+  postConstruct()(Connection.prototype, 'open', {});
+  preDestroy()(Connection.prototype, 'close', {});
+  return Connection;
 };
 
 describe("Inversify's decorators", () => {
   for (const [place, decorated] of Object.entries({ property: withProperty, parameter: withParameter })) {
     describe(`on a ${place}`, () => {
-      it("get the service's instance, also in a subclass", () => {
-        expect(dependencyOf(decorated(inject(Stock)))).to.equal(stock);
-        expect(dependencyOf(class extends decorated(inject(Stock)) {})).to.equal(stock);
-        expect(dependencyOf(decorated(inject(new LazyServiceIdentifier(() => Stock))))).to.equal(stock);
-        expect(dependencyOf(decorated(multiInject(Stock)))).to.deep.equal([stock]);
+      it("get the service's instance, also in a subclass", async () => {
+        expect(await dependencyOf(decorated(inject(Stock)))).to.equal(stock);
+        expect(await dependencyOf(class extends decorated(inject(Stock)) {})).to.equal(stock);
+        expect(await dependencyOf(decorated(inject(new LazyServiceIdentifier(() => Stock))))).to.equal(stock);
       });
 
-      it('may be optional', () => {
-        expect(dependencyOf(decorated(inject(Stock), optional()))).to.equal(stock);
-        expect(dependencyOf(decorated(inject(Unbound), optional()))).to.equal(undefined);
-        expect(dependencyOf(decorated(multiInject(Unbound), optional()))).to.deep.equal([]);
+      it('get symbols, strings, named bindings and all bindings of a list', async () => {
+        const symbol = Symbol('limit');
+        const wire = ({ value, container }: Wiring) => {
+          value(symbol, 3);
+          value('url', 'amqp://broker');
+          for (const name of ['post', 'courier']) container.bind('carriers').toConstantValue(name);
+          for (const name of ['main', 'spare']) container.bind('depot').toConstantValue(name).whenNamed(name);
+        };
+        expect(await dependencyOf(decorated(inject(symbol)), wire)).to.equal(3);
+        expect(await dependencyOf(decorated(inject('url')), wire)).to.equal('amqp://broker');
+        expect(await dependencyOf(decorated(multiInject('carriers')), wire)).to.deep.equal(['post', 'courier']);
+        expect(await dependencyOf(decorated(inject('depot'), named('spare')), wire)).to.equal('spare');
+        expect((await start(wire)).get('depot', { name: 'main' })).to.equal('main');
       });
 
-      const unmet = {
-        'an unbound class': [inject(Unbound)],
-        'a list of an unbound class': [multiInject(Unbound)],
-        'a string': [inject('Logger')],
-        'a symbol': [inject(Symbol('Stock'))],
-        'a name': [inject(Stock), named('main')],
-        'a tag': [inject(Stock), tagged('site', 'main')],
-        'their own port': [inject(Port)],
-      };
-      for (const [what, decorators] of Object.entries(unmet)) {
-        it(`warn at the start, and get nothing, if they ask for ${what}`, () => {
-          const { get, warnings } = start(({ provide }) => provide(Port, decorated(...decorators)));
-          expect(warnings).to.have.length(1);
-          expect(warnings[0]).to.contain('Adapter cannot get').and.contain(advice);
-          expect(get(Port).dependency).to.equal(undefined);
-        });
-      }
-
-      it('yield to a listed token', () => {
-        const adapter = decorated(inject('of the host'));
-        const { get, warnings } = start(({ use }) => use(adapter, Stock));
-        expect([get(adapter).dependency, warnings]).to.deep.equal([stock, []]);
+      it('may be optional', async () => {
+        expect(await dependencyOf(decorated(inject(Stock), optional()))).to.equal(stock);
+        expect(await dependencyOf(decorated(inject(Unbound), optional()))).to.equal(undefined);
       });
 
-      it('yield to a subclass that supplies the dependency', () => {
-        class Complete extends decorated(inject(Unbound)) {
-          constructor() {
-            super('own');
-          }
-        }
-        expect(dependencyOf(Complete)).to.equal('own');
+      it('stop the start if they ask for something that is not bound, or for their own port', async () => {
+        expect(await failureOf(({ provide }) => provide(Port, decorated(inject(Unbound))))).to.match(
+          /Port.* in depot.*No bindings found.*Unbound/s,
+        );
+        expect(await failureOf(({ provide }) => provide(Port, decorated(inject(Port))))).to.include('Circular dependency');
       });
     });
   }
 
-  it('keep a default, with a warning', () => {
-    class Adapter {
-      constructor(readonly dependency: unknown = 'default') {}
-    }
-    decorate(inject(Stock), Adapter, 0);
-    const { get, warnings } = start(({ provide }) => provide(Port, Adapter));
-    expect(get(Port).dependency).to.equal('default');
-    expect(warnings.join()).to.contain('keeps its default instead of @inject(Stock) for constructor parameter 1');
+  it('yield to a listed token, and leave the class as it was', async () => {
+    const Adapter = withParameter(inject('of the host'));
+    const listed = (await start(({ use }) => use(Adapter, Stock))).get(Adapter);
+    expect(listed.dependency).to.equal(stock);
+    expect(listed.constructor).to.equal(Adapter);
+    expect(await dependencyOf(Adapter, ({ value }) => value('of the host', 7))).to.equal(7);
   });
 
-  it('only warn of a constructor that fails without its dependency, until the class is used', () => {
+  it('work on a property of a subclass whose base has a listed argument', async () => {
+    class Base {
+      constructor(readonly listed: Stock) {}
+    }
+    class Adapter extends Base {
+      dependency?: unknown;
+    }
+    inject(Clock)(Adapter.prototype, 'dependency');
+    const { get } = await start(({ use }) => use(Adapter, Stock));
+    expect(get(Adapter)).to.deep.include({ listed: stock, dependency: get(Clock) });
+  });
+
+  it('are needed if no argument is listed', async () => {
+    expect(await failureOf(({ provide }) => provide(Port, withLifecycle([])))).to.include(
+      '"Connection" constructor requires at least 1',
+    );
+  });
+
+  it('keep the scope of @injectable', async () => {
+    const Adapter = withProperty(inject(Stock));
+    injectable('Transient')(Adapter);
+    const { get } = await start(({ use }) => use(Adapter));
+    expect(get(Adapter)).not.to.equal(get(Adapter));
+  });
+
+  it('run @postConstruct before the start has ended, and @preDestroy at the stop', async () => {
+    const calls: string[] = [];
+    const container = await start(({ provide }) => provide(Port, withLifecycle(calls), Stock));
+    expect(calls).to.deep.equal(['open']);
+    expect(container.get(Port).dependency).to.equal(stock);
+    await container.stop();
+    expect(calls).to.deep.equal(['open', 'close']);
+  });
+
+  it('work in a ContainerModule', async () => {
+    const calls: string[] = [];
+    const Connection = withLifecycle(calls);
+    decorate(inject(Stock), Connection, 0);
+    const { get } = await start(({ container }) =>
+      container.load(new ContainerModule(({ bind }) => void bind(Port).to(Connection))),
+    );
+    expect([get(Port).dependency, calls]).to.deep.equal([stock, ['open']]);
+  });
+
+  it('name the cause if @postConstruct fails', async () => {
     class Adapter {
-      readonly dependency: number;
-      constructor(unbound?: Unbound) {
-        this.dependency = (unbound as Unbound).count;
+      open() {
+        return Promise.reject(new Error('the carrier refuses the key'));
       }
     }
-    decorate(inject(Unbound), Adapter, 0);
-    const { get, warnings } = start(({ provide }) => provide(Port, Adapter));
-    expect(() => get(Port)).to.throw(TypeError);
-    expect(warnings.join()).to.contain('Adapter could not be created');
-    expect(warnings.join()).to.contain('cannot get @inject(Unbound) for constructor parameter 1');
+    postConstruct()(Adapter.prototype, 'open', {});
+    expect(await failureOf(({ use }) => use(Adapter))).to.include('the carrier refuses the key');
   });
 
-  it('warn if they form a cycle', () => {
-    const other = withProperty(inject(Port));
-    const wire = ({ use, provide }: Wiring): void => {
-      provide(Port, withProperty(inject(other)));
-      use(other);
+  for (const key of ['inversify:tagged_props', 'inversify:tagged', 'post_construct'])
+    it(`stop the start if they are from Inversify 6, as ${key} is`, async () => {
+      const Adapter = withProperty();
+      Reflect.defineMetadata(key, {}, Adapter);
+      expect(await failureOf(({ use }) => use(Adapter))).to.include('Adapter has decorators of Inversify 6');
+      expect(await failureOf(({ container }) => container.bind(Port).to(Adapter))).to.include('Inversify 6');
+    });
+});
+
+describe('A binding', () => {
+  it('counts as replaced, whether by the short way or by the container', async () => {
+    const isReplaced = async (replace: (wiring: Wiring) => unknown) => (await start(replace)).get(ReplacedBindings).has(Clock);
+    expect(await isReplaced(() => undefined)).to.equal(false);
+    expect(await isReplaced(({ provide }) => provide(Clock, SystemClock))).to.equal(true);
+    expect(await isReplaced(({ container }) => container.rebind(Clock).to(SystemClock))).to.equal(true);
+  });
+
+  it('stops the start if the container gets it beside the one that it should replace', async () => {
+    const wire = ({ provide, container }: Wiring) => {
+      provide(Port, withParameter(), Clock);
+      container.bind(Clock).to(SystemClock);
     };
-    expect(start(wire).warnings.join()).to.contain('does not depend on Port');
+    expect(await failureOf(wire)).to.include('Ambiguous bindings');
   });
-
-  it('get a replaced Clock with its guard', () => {
-    const { get } = start(({ provide, value }) => {
-      provide(Port, withProperty(inject(Clock)));
-      value(Clock, { now: () => new Date(Number.NaN) });
-    });
-    expect(() => (get(Port).dependency as Clock).now()).to.throw('must return a valid Date');
-  });
-
-  it('warn of @postConstruct, whether or not the class needs injection', () => {
-    const adapter = withProperty(inject(Stock));
-    postConstruct()(adapter.prototype, 'init', {});
-    expect(start(({ provide }) => provide(Port, adapter)).warnings.join()).to.contain('@postConstruct');
-    expect(start(({ provide }) => provide(Port, adapter, Stock)).warnings.join()).to.contain('@postConstruct');
-  });
-
-  it("only warn of an instance without its dependency, and not of the host's instance", () => {
-    const Adapter = withProperty(inject('stock'));
-    decorate(unmanaged(), Adapter, 0);
-    const host = new Container({ autobind: true });
-    host.bind('stock').toConstantValue(stock);
-    expect(start(({ value }) => value(Port, new Adapter())).warnings.join()).to.contain(advice);
-    expect(start(({ value }) => value(Port, host.get(Adapter))).warnings).to.deep.equal([]);
-    expect(start(({ value }) => value(Port, Object.create(Adapter.prototype) as Port)).warnings).to.have.length(1);
-  });
-
-  it("accept the host's instance if the host injected an unset setting", () => {
-    const Adapter = withProperty(inject('setting'));
-    decorate(unmanaged(), Adapter, 0);
-    const host = new Container({ autobind: true });
-    host.bind('setting').toConstantValue(undefined);
-    expect(start(({ value }) => value(Port, host.get(Adapter))).get(Port)).to.be.instanceOf(Adapter);
-  });
-
-  for (const [key, member] of Object.entries({ 'inversify:tagged_props': 'dependency', 'inversify:tagged': '0' })) {
-    it(`are read from ${key} of Inversify 6`, () => {
-      const adapter = newAdapter();
-      const tags: object[] = [{ key: 'inject', value: Stock }];
-      Reflect.defineMetadata(key, { [member]: tags }, adapter);
-      expect(dependencyOf(adapter)).to.equal(stock);
-      tags.push({ key: 'named', value: 'main' });
-      expect(start(({ provide }) => provide(Port, adapter)).warnings.join()).to.contain(advice);
-    });
-  }
 });

@@ -4,7 +4,15 @@ import type { EventBus, PostgresUnitOfWork } from '@ordermill/eventing/event-sou
 import { Clock } from '@ordermill/kernel';
 import { expect } from 'chai';
 import sinon from 'sinon';
-import { defineTypeOrmService, extendService, type PrincipalState, readEnvironment, type Wiring } from '../../src/index.js';
+import {
+  defineOperation,
+  defineTypeOrmService,
+  extendService,
+  mount,
+  type PrincipalState,
+  readEnvironment,
+  type Wiring,
+} from '../../src/index.js';
 import { approvalSettings, subscribersOf, wireService } from '../../src/internal.js';
 import { bareService } from '../support/host.js';
 
@@ -23,6 +31,14 @@ class AddNotes {
 
 const guarded = (sensitive: boolean) =>
   new Router<PrincipalState>({ prefix: '/api/orders/admin', sensitive }).use(nothing).get('/report', nothing);
+
+const mounted = (access: 'anyone' | 'user') =>
+  mount(
+    {
+      report: defineOperation({ method: 'get', path: '/api/orders/report', tag: 'Reports', summary: '', access, responses: {} }),
+    },
+    { report: nothing },
+  );
 
 describe('A mistake in an extension', () => {
   const base = bareService('order', { router: routeAt('/api/orders/:id'), timers: { 'order.dispatch-due': nothing } });
@@ -48,7 +64,12 @@ describe('A mistake in an extension', () => {
     ['a route of another service', returning({ router: routeAt('/api/ordersx') }), 'below /api/orders'],
     ['a route that is taken', returning({ openRouter: routeAt('/api/orders/:number') }), 'GET /api/orders/:number is taken'],
     ['middleware instead of a router', returning({ router: routeAt('/api/orders/x').routes() }), 'must be a Router'],
-    ['an adapter that needs its own port', wiring(({ provide }) => provide(Clock, LoggedClock, Clock)), 'Clock needs Clock'],
+    [
+      'a public operation behind the sign-in',
+      returning({ router: mounted('anyone') }),
+      'move the operation report out of router',
+    ],
+    ['a private operation without it', returning({ openRouter: mounted('user') }), 'move the operation report out of openRouter'],
     ['an instance instead of a class', wiring(({ provide }) => provide(Clock, {} as never)), 'value(Port, instance)'],
     [
       'a class that is not bound',

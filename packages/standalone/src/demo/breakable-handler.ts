@@ -1,8 +1,7 @@
 import type { EventType } from '@ordermill/contracts';
 import { defineOperation, servicePaths } from '@ordermill/contracts/internal';
 import type { CloudEvent } from '@ordermill/eventing/event-sourcing';
-import { extendService, type ServiceModule } from '@ordermill/service-kit';
-import { mount } from '@ordermill/service-kit/internal';
+import { extendService, mount, type ServiceModule } from '@ordermill/service-kit';
 import { z } from 'zod';
 
 const maxRememberedOrders = 1_000;

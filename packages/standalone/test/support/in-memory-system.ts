@@ -113,7 +113,8 @@ export class InMemorySystem {
     const get = wireService({ wire }, module.settings.parse(env), nothing, {} as EventBus);
     let hasStarted = false;
     const { handlers, timers } = module.adapters((token) => {
-      if (hasStarted) throw new Error(`Resolve ${token.name} outside of its handler, so that a missing binding stops the start`);
+      if (hasStarted)
+        throw new Error(`Resolve ${nameOf(token)} outside of its handler, so that a missing binding stops the start`);
       return get(token);
     });
     hasStarted = true;
@@ -127,13 +128,16 @@ export class InMemorySystem {
   }
 }
 
+const nameOf = (token: { name: string } | string | symbol): string =>
+  typeof token === 'object' || typeof token === 'function' ? token.name : String(token);
+
 /** Binds fakes in place of the adapters that need a database. */
 const withFakes = (wiring: Wiring, fakes: ReadonlyMap<string, object>): Wiring => ({
   ...wiring,
   use: (type, ...tokens) =>
     fakes.has(type.name) ? wiring.value(type as never, fakes.get(type.name) as never) : wiring.use(type, ...tokens),
   provide: (port, adapter, ...tokens) =>
-    fakes.has(port.name) ? wiring.value(port, fakes.get(port.name) as never) : wiring.provide(port, adapter, ...tokens),
+    fakes.has(nameOf(port)) ? wiring.value(port, fakes.get(nameOf(port)) as never) : wiring.provide(port, adapter, ...tokens),
 });
 
 const cloudEvent = (

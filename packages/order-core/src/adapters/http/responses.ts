@@ -1,8 +1,8 @@
 import type { OrderResponse } from '@ordermill/contracts';
 import { isPseudonym, userIdPrefixes } from '@ordermill/contracts/internal';
 import { invalidField } from '@ordermill/kernel';
-import { isAdmin } from '@ordermill/service-kit';
-import { hasRole, type OperationRequest } from '@ordermill/service-kit/internal';
+import { isAdmin, type OperationRequest } from '@ordermill/service-kit';
+import { hasRole } from '@ordermill/service-kit/internal';
 import type { Notes, PaymentSummaries } from '../../application/ports/history.js';
 import { toResponse } from '../../application/response.js';
 import type { Order } from '../../domain/order.js';

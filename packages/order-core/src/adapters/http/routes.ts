@@ -6,8 +6,8 @@ import {
   parcelOperations,
 } from '@ordermill/contracts/internal';
 import { invalidField } from '@ordermill/kernel';
-import { isAdmin, requireAnyRole, type Resolve } from '@ordermill/service-kit';
-import { hasRole, mount, type OperationRequest, ReplacedBindings, sendTable } from '@ordermill/service-kit/internal';
+import { isAdmin, mount, type OperationRequest, requireAnyRole, type Resolve } from '@ordermill/service-kit';
+import { hasRole, ReplacedBindings, sendTable } from '@ordermill/service-kit/internal';
 import { CancelOrder } from '../../application/cancel-order.js';
 import { FulfilOrder } from '../../application/fulfil-order.js';
 import { ManageOrder } from '../../application/manage-order.js';

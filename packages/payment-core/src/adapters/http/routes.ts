@@ -9,8 +9,8 @@ import {
   userIdPrefixes,
 } from '@ordermill/contracts/internal';
 import { DomainError, invalidField } from '@ordermill/kernel';
-import { HttpProblem, idempotentId, requireAnyRole, type Resolve } from '@ordermill/service-kit';
-import { hasRole, mount, sendTable } from '@ordermill/service-kit/internal';
+import { HttpProblem, idempotentId, mount, requireAnyRole, type Resolve } from '@ordermill/service-kit';
+import { hasRole, sendTable } from '@ordermill/service-kit/internal';
 import { CloseCase } from '../../application/close-case.js';
 import { ConfirmPayment } from '../../application/collecting/confirm-payment.js';
 import { PayByCard } from '../../application/collecting/pay-by-card.js';

@@ -1,8 +1,8 @@
 import type { GrantedVoucherResponse, VoucherResponse } from '@ordermill/contracts';
 import { voucherOperations, voucherReportOperations } from '@ordermill/contracts/internal';
 import { Clock } from '@ordermill/kernel';
-import { isAdmin, requireAnyRole, type Resolve } from '@ordermill/service-kit';
-import { hasRole, mount } from '@ordermill/service-kit/internal';
+import { isAdmin, mount, requireAnyRole, type Resolve } from '@ordermill/service-kit';
+import { hasRole } from '@ordermill/service-kit/internal';
 import { ManageVouchers } from '../../application/manage-vouchers.js';
 import { VoucherAudit, VoucherUses } from '../../application/ports/repositories.js';
 import { VoucherReports } from '../../application/ports/voucher-reports.js';
