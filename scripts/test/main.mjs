@@ -27,6 +27,7 @@ const tools = {
   types: [
     tool('types', nativeCompiler, '-p', 'scripts'),
     tool('types own-shop', nativeCompiler, '-p', 'examples/own-shop', '--noEmit'),
+    tool('types template', nativeCompiler, '-p', 'packages/cli/template'),
   ],
   knip: [tool('knip', 'node_modules/knip/bin/knip.js', '--no-config-hints')],
 };

@@ -21,6 +21,7 @@ import { addConsoleCommand } from './commands/console.js';
 import { addEventingCommands } from './commands/eventing.js';
 import { addEventCommands } from './commands/events.js';
 import { addKeyCommands } from './commands/keys.js';
+import { addNewCommand } from './commands/new.js';
 import { addOrderCommands } from './commands/orders.js';
 import { addProjectionCommands } from './commands/projections.js';
 import { addRestoreCommand } from './commands/restore.js';
@@ -41,6 +42,7 @@ export const createProgram = (terminal: Terminal): Command => {
   configureProgram(program, terminal);
   const session = () => connect(program, terminal);
   addStartCommand(program);
+  addNewCommand(program, terminal);
   addStatusCommand(program, session);
   addOrderCommands(program, session);
   addJourneyCommand(program, session);

@@ -24,10 +24,10 @@ export const installedOwnShop = (): Promise<string> => {
 };
 
 /** Resolves with the folder of a new minimal project, which uses the installed packages of the full one. */
-export const createMinimalShop = async (): Promise<string> => {
+export const createMinimalShop = async (name = 'minimal'): Promise<string> => {
   const full = await installedOwnShop();
-  const cwd = join(full, '../minimal');
-  await shell(inClone('new -- ../minimal --minimal'), full);
+  const cwd = join(full, '..', name);
+  await shell(inClone(`new -- ../${name} --minimal`), full);
   await symlink(join(full, 'node_modules'), join(cwd, 'node_modules'));
   return cwd;
 };

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { repository, temporaryDirectory } from '../../src/index.js';
 import { failureOf, shell } from '../support/newcomer.js';
-import { createdOwnShop, inClone, installedOwnShop } from './new-project.js';
+import { createdOwnShop, createMinimalShop, inClone, installedOwnShop } from './new-project.js';
 
 describe('A project of your own', function () {
   this.timeout(900_000);
@@ -45,6 +45,29 @@ describe('A project of your own', function () {
   it('has the voucher rule of the README, if it is minimal', async () => {
     const rule = await readFile(join(repository, 'examples/minimal-shop/src/vouchers.ts'), 'utf8');
     expect(await readFile(join(repository, 'README.md'), 'utf8')).to.contain(rule);
+  });
+
+  describe('ordermill new service', () => {
+    let project: string;
+    const readServices = () => readFile(join(project, 'src/services.ts'), 'utf8');
+    before(async () => {
+      project = await createMinimalShop('generated');
+      await shell('npx ordermill new service gift-cards', project);
+    });
+
+    it('adds a service that builds and passes its test', async () => {
+      expect(await readServices()).to.contain('export const services = [vouchers, giftCardsService];');
+      expect(await shell('npm test', project)).to.match(/The gift-cards service\s+. counts a customer's delivered orders/);
+    });
+
+    it('refuses a name that is taken or invalid, and changes nothing', async () => {
+      const before = [await readServices(), await readdir(join(project, 'src'), { recursive: true })];
+      const refuse = (name: string) => failureOf(shell(`npx ordermill new service ${name}`, project));
+      expect(await refuse('gift-cards')).to.contain('src/gift-cards exists already');
+      expect(await refuse('webhook')).to.contain('built in');
+      expect(await refuse('../outside')).to.contain('lower-case letters');
+      expect([await readServices(), await readdir(join(project, 'src'), { recursive: true })]).to.deep.equal(before);
+    });
   });
 
   describe('npm run vendor', () => {
