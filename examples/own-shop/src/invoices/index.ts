@@ -1,15 +1,14 @@
-import Router from '@koa/router';
 import type { OrderItem, ShippingAddress } from '@ordermill/contracts';
 import { Clock } from '@ordermill/kernel';
 import {
+  defineOperation,
   defineTypeOrmService,
-  parseInput,
-  principalOf,
-  type PrincipalState,
+  mount,
+  type PersonalDataAdapter,
   requireAnyRole,
   TypeOrmUnitOfWork,
 } from '@ordermill/service-kit';
-import { type EntityManager, IsNull, Not } from 'typeorm';
+import { Any, type EntityManager, IsNull, Not } from 'typeorm';
 import { z } from 'zod';
 import { findTaxRate } from '../price-list.js';
 import { CreateInvoiceChanges1770000000001, CreateInvoices1770000000000, Invoice, InvoiceChange } from './entities.js';
@@ -75,7 +74,8 @@ export const invoices = defineTypeOrmService({
         await tx.delete(Invoice, { orderId, number: IsNull() });
         await tx.delete(InvoiceChange, { orderId, type: 'address' });
       });
-    return { router: invoiceRoutes(get(TypeOrmUnitOfWork)) };
+    const unitOfWork = get(TypeOrmUnitOfWork);
+    return { router: invoiceRoutes(unitOfWork), personalData: storedInvoices(unitOfWork) };
   },
 });
 
@@ -106,14 +106,42 @@ const issue = async (tx: EntityManager, orderId: string, issuedAt: Date): Promis
   );
 };
 
-const path = z.object({ orderId: z.guid() });
+/** The law requires a shop to keep its invoices. So an issued one keeps its address, and only loses its link to the user. */
+const storedInvoices = (unitOfWork: TypeOrmUnitOfWork): PersonalDataAdapter => ({
+  export: ({ userId }) => unitOfWork.manager.findBy(Invoice, { userId }),
+  erase: async ({ userId, orderIds, pseudonym }) => {
+    const { manager } = unitOfWork;
+    await manager.delete(InvoiceChange, { orderId: Any([...orderIds]), type: 'address' });
+    await manager.delete(Invoice, { userId, number: IsNull() });
+    await manager.update(Invoice, { userId }, { userId: pseudonym });
+  },
+});
 
-const invoiceRoutes = (unitOfWork: TypeOrmUnitOfWork): Router<PrincipalState> =>
-  new Router<PrincipalState>().get('/api/invoices/:orderId', async (ctx) => {
-    const { orderId } = parseInput(path, ctx.params);
-    const invoice = await unitOfWork.manager.findOneBy(Invoice, { orderId, number: Not(IsNull()) });
-    if (invoice && invoice.userId !== principalOf(ctx).userId) requireAnyRole(ctx, 'accountant', 'admin');
-    ctx.status = invoice ? 200 : 404;
-    ctx.type = 'text/plain';
-    ctx.body = invoice ? formatInvoice(invoice) : 'This order has no invoice yet.';
-  });
+const getInvoice = defineOperation({
+  method: 'get',
+  path: '/api/invoices/{orderId}',
+  tag: 'Invoices',
+  summary: "Get an order's invoice",
+  description: "Another customer's invoice needs the role `accountant` or `admin`.",
+  access: 'user',
+  params: z.object({ orderId: z.guid() }),
+  responses: {
+    200: { description: 'The invoice.', contentType: 'text/plain', body: z.string() },
+    404: { description: 'The order has no invoice yet.' },
+  },
+  problems: ['forbidden'],
+});
+
+const invoiceRoutes = (unitOfWork: TypeOrmUnitOfWork): ReturnType<typeof mount> =>
+  mount(
+    { getInvoice },
+    {
+      getInvoice: async ({ params: { orderId }, user, ctx }) => {
+        const invoice = await unitOfWork.manager.findOneBy(Invoice, { orderId, number: Not(IsNull()) });
+        if (invoice && invoice.userId !== user.userId) requireAnyRole(ctx, 'accountant', 'admin');
+        ctx.status = invoice ? 200 : 404;
+        ctx.type = 'text/plain';
+        ctx.body = invoice ? formatInvoice(invoice) : 'This order has no invoice yet.';
+      },
+    },
+  );

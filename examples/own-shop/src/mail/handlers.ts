@@ -1,6 +1,6 @@
 import { type JobContext, RetryAfter } from '@ordermill/eventing';
-import type { ShopEventing, TypeOrmUnitOfWork } from '@ordermill/service-kit';
-import { type EntityManager, LessThanOrEqual } from 'typeorm';
+import type { PersonalDataAdapter, ShopEventing, TypeOrmUnitOfWork } from '@ordermill/service-kit';
+import { Any, type EntityManager, LessThanOrEqual } from 'typeorm';
 import { z } from 'zod';
 import type { Mailer } from './mailer.js';
 import { type Message, shipmentMessage, trackingMessage, voucherMessage } from './messages.js';
@@ -56,6 +56,21 @@ export const keepAddresses = (eventing: MailEventing): void => {
     tx.update(RecipientEntity, { orderId: subject }, { email: null, name: null, version: expiredVersion }),
   );
 };
+
+/** An erased address counts as expired, so that a late event does not store it again. */
+export const storedAddresses = (database: Pick<TypeOrmUnitOfWork, 'manager'>): PersonalDataAdapter => ({
+  export: ({ orderIds }) =>
+    database.manager.find(RecipientEntity, {
+      select: { orderId: true, email: true, name: true },
+      where: { orderId: Any([...orderIds]) },
+    }),
+  erase: ({ orderIds }) =>
+    database.manager.update(
+      RecipientEntity,
+      { orderId: Any([...orderIds]) },
+      { email: null, name: null, version: expiredVersion },
+    ),
+});
 
 interface Cause {
   readonly id: string;

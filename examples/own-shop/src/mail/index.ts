@@ -1,6 +1,6 @@
 import { defineTypeOrmService, TypeOrmUnitOfWork } from '@ordermill/service-kit';
 import { z } from 'zod';
-import { keepAddresses, mailEvents, sendMails } from './handlers.js';
+import { keepAddresses, mailEvents, sendMails, storedAddresses } from './handlers.js';
 import { ConsoleMailer, Mailer, SmtpMailer } from './mailer.js';
 import {
   AddCancellations1770000000001,
@@ -37,6 +37,8 @@ export const mail = defineTypeOrmService({
 
   adapters: (get, eventing) => {
     keepAddresses(eventing);
-    sendMails(eventing, get(TypeOrmUnitOfWork), get(Mailer));
+    const unitOfWork = get(TypeOrmUnitOfWork);
+    sendMails(eventing, unitOfWork, get(Mailer));
+    return { personalData: storedAddresses(unitOfWork) };
   },
 });

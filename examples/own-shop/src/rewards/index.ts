@@ -1,6 +1,6 @@
 import { defineEvent } from '@ordermill/contracts';
 import { IdGenerator } from '@ordermill/kernel';
-import { defineTypeOrmService, extendService, type ServiceModule } from '@ordermill/service-kit';
+import { defineTypeOrmService, extendService, type ServiceModule, TypeOrmUnitOfWork } from '@ordermill/service-kit';
 import { GrantVoucher } from '@ordermill/voucher-core';
 import type { MigrationInterface, QueryRunner } from 'typeorm';
 import { z } from 'zod';
@@ -37,6 +37,14 @@ export const rewards = defineTypeOrmService({
       await tx.query('insert into deliveries (user_id, order_id) values ($1, $2)', [userId, orderId]);
       if (earlier.length === 2) await eventing.publish(tx, { type: rewardEarned.type, subject: ids.next(), data: { userId } });
     });
+    const unitOfWork = get(TypeOrmUnitOfWork);
+    return {
+      personalData: {
+        export: ({ userId }) =>
+          unitOfWork.manager.query('select order_id as "orderId" from deliveries where user_id = $1', [userId]),
+        erase: ({ userId }) => unitOfWork.manager.query('delete from deliveries where user_id = $1', [userId]),
+      },
+    };
   },
 });
 

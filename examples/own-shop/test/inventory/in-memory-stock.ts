@@ -39,6 +39,10 @@ export class InMemoryStock implements StockRepository {
     this.adjustments.set(adjustment.id, adjustment);
   }
 
+  async deleteAdjustment(id: string): Promise<void> {
+    this.adjustments.delete(id);
+  }
+
   async readReservation(orderId: string): Promise<OrderReservation> {
     return this.reservations.get(orderId) ?? { pieces: [], changes: [] };
   }

@@ -1,39 +1,42 @@
-import Router from '@koa/router';
-import {
-  idempotentId,
-  parseInput,
-  parseRequestBody,
-  type PrincipalState,
-  requireAnyRole,
-  type Resolve,
-  TypeOrmUnitOfWork,
-} from '@ordermill/service-kit';
+import { defineOperation, idempotentId, mount, type Resolve, TypeOrmUnitOfWork } from '@ordermill/service-kit';
 import { z } from 'zod';
 import { AdjustStock } from '../application/adjust-stock.js';
 import { StockRepository } from '../application/ports.js';
 
-const path = z.object({ sku: z.string().min(1).max(100) });
-const adjustment = z.strictObject({ quantity: z.int().min(-100_000).max(100_000) });
+const common = {
+  tag: 'Inventory',
+  params: z.object({ sku: z.string().min(1).max(100) }),
+  responses: { 200: { description: 'The stock.', body: z.object({ sku: z.string(), available: z.int() }) } },
+};
 
-export const stockRoutes = (get: Resolve): Router<PrincipalState> => {
+const operations = {
+  getStock: defineOperation({
+    ...common,
+    method: 'get',
+    path: '/api/inventory/stock/{sku}',
+    summary: 'Get the stock',
+    access: 'user',
+  }),
+  adjustStock: defineOperation({
+    ...common,
+    method: 'post',
+    path: '/api/inventory/stock/{sku}/adjustments',
+    summary: 'Add pieces to the stock, or write them off',
+    access: 'admin',
+    alsoFor: ['warehouse'],
+    body: z.strictObject({ quantity: z.int().min(-100_000).max(100_000) }),
+  }),
+};
+
+export const stockRoutes = (get: Resolve): ReturnType<typeof mount> => {
   const unitOfWork = get(TypeOrmUnitOfWork);
   const stock = get(StockRepository);
   const adjustStock = get(AdjustStock);
-  const router = new Router<PrincipalState>();
-
-  router.get('/api/inventory/stock/:sku', async (ctx) => {
-    const { sku } = parseInput(path, ctx.params);
-    ctx.body = { sku, available: await stock.readAvailable(sku) };
+  return mount(operations, {
+    getStock: async ({ params: { sku } }) => ({ sku, available: await stock.readAvailable(sku) }),
+    adjustStock: async ({ params: { sku }, body: { quantity }, ctx }) => {
+      const available = await unitOfWork.run(() => adjustStock.execute({ id: idempotentId(ctx), sku, quantity }));
+      return { sku, available };
+    },
   });
-
-  router.post('/api/inventory/stock/:sku/adjustments', async (ctx) => {
-    requireAnyRole(ctx, 'warehouse', 'admin');
-    const { sku } = parseInput(path, ctx.params);
-    const { quantity } = parseRequestBody(adjustment, ctx);
-    const id = idempotentId(ctx);
-    const available = await unitOfWork.run(() => adjustStock.execute({ id, sku, quantity }));
-    ctx.body = { sku, available };
-  });
-
-  return router;
 };

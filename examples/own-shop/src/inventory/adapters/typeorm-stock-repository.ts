@@ -39,6 +39,10 @@ export class TypeOrmStockRepository implements StockRepository {
     await this.unitOfWork.manager.insert(StoredAdjustment, { ...adjustment });
   }
 
+  async deleteAdjustment(id: string): Promise<void> {
+    await this.unitOfWork.manager.delete(StoredAdjustment, { id });
+  }
+
   async readReservation(orderId: string): Promise<OrderReservation> {
     return (await this.unitOfWork.manager.findOneBy(Reservation, { orderId })) ?? { pieces: [], changes: [] };
   }

@@ -1,10 +1,15 @@
 import { DomainError } from '@ordermill/kernel';
 import { adjust } from '../domain/stock.js';
-import type { Adjustment, StockRepository } from './ports.js';
+import type { Adjustment, StockRepository, Timers } from './ports.js';
 
-/** Records a delivery or a loss. An adjustment that is repeated counts once. */
+const thirtyDaysMs = 30 * 24 * 60 * 60 * 1000;
+
+/** Records a delivery or a loss. An adjustment that is repeated within 30 days counts once. */
 export class AdjustStock {
-  constructor(private readonly stock: StockRepository) {}
+  constructor(
+    private readonly stock: StockRepository,
+    private readonly timers: Timers,
+  ) {}
 
   /** Resolves with the number of pieces that are available now. */
   async execute(adjustment: Adjustment): Promise<number> {
@@ -18,6 +23,7 @@ export class AdjustStock {
     const available = adjust(before, quantity);
     await this.stock.save(new Map([[sku, available]]));
     await this.stock.saveAdjustment(adjustment);
+    await this.timers.expireAdjustment(id, thirtyDaysMs);
     return available;
   }
 }

@@ -18,6 +18,7 @@ export abstract class StockRepository {
   abstract addSku(sku: string): Promise<void>;
   abstract findAdjustment(id: string): Promise<Adjustment | undefined>;
   abstract saveAdjustment(adjustment: Adjustment): Promise<void>;
+  abstract deleteAdjustment(id: string): Promise<void>;
   /** Has no pieces and no changes if nothing is known of the order. */
   abstract readReservation(orderId: string): Promise<OrderReservation>;
   abstract saveReservation(orderId: string, reservation: OrderReservation): Promise<void>;
@@ -27,4 +28,8 @@ export abstract class StockRepository {
 export abstract class OrderVerdicts {
   abstract approve(orderId: string): Promise<void>;
   abstract reject(orderId: string, reason: string): Promise<void>;
+}
+
+export abstract class Timers {
+  abstract expireAdjustment(id: string, inMs: number): Promise<void>;
 }
