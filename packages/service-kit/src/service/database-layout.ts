@@ -60,9 +60,28 @@ export const refuseSharedDatabase = async (database: Queries, env: Environment, 
 /** Records the shop in a database that has none, and checks it. Call it before the migrations. Throws `OtherShop`. */
 export const claimSharedDatabase = async (database: Queries, env: Environment, namedByCaller?: NamedByCaller): Promise<void> => {
   const contents = await readContents(database, env);
-  if (contents.hasSharedShop) return checkRecord(database, contents, readPrefix(env));
-  refuseSeparateShop(contents, env, namedByCaller);
-  checkSchemaIsFree(contents, namedByCaller?.services ?? Object.keys(builtInTables));
+  if (!contents.hasSharedShop) {
+    refuseSeparateShop(contents, env, namedByCaller);
+    checkSchemaIsFree(contents, namedByCaller?.services ?? Object.keys(builtInTables));
+    await createRecord(database, contents, env);
+  }
+  // This also checks a new record, because another shop may have been faster.
+  await checkRecord(database, contents, readPrefix(env));
+  await database.query({ text: assignShopId });
+};
+
+/**
+ * `ordermill restore` tells shops apart by a random id. It is the table's comment, because adding a column would wait for a running
+ * backup, and a second table would be unreadable to a role that makes backups.
+ */
+const assignShopId = `do $$ begin
+  if exists (select from pg_class where oid = 'eventing.shared_shop'::regclass
+             and obj_description(oid, 'pg_class') is null and pg_has_role(relowner, 'usage')) then
+    execute format('comment on table eventing.shared_shop is %L', gen_random_uuid());
+  end if;
+end $$`;
+
+const createRecord = async (database: Queries, contents: Contents, env: Environment): Promise<void> => {
   await createUnlessExists(database, 'create schema if not exists eventing');
   // Any role may read the table, because the console can have a role of its own.
   await createUnlessExists(
@@ -71,8 +90,6 @@ export const claimSharedDatabase = async (database: Queries, env: Environment, n
      insert into eventing.shared_shop values (${pg.escapeLiteral(readPrefix(env))}, ${pg.escapeLiteral(contents.schema ?? '')});
      grant select on eventing.shared_shop to public`,
   );
-  // Another shop may have been faster.
-  return checkRecord(database, contents, readPrefix(env));
 };
 
 /** Resolves with true if the database holds this shop, and with false if it is free for one. Otherwise, throws `OtherShop`. */
@@ -94,12 +111,12 @@ const refuseSeparateShop = ({ hasSeparateShop, hasService }: Contents, env: Envi
   if (hasSeparateShop && !namedByCaller)
     throw new OtherShop(
       `DATABASE_LAYOUT is shared, but this server has a shop with separate databases, such as "${databaseNameOf('order', env)}", and ` +
-        'the setting moves no data. Unset DATABASE_LAYOUT to keep that shop. For a second shop, set DATABASE_PREFIX to a name of its own',
+        'the setting moves no data. Set DATABASE_LAYOUT=separate to keep that shop. For a second shop, set DATABASE_PREFIX to a name of its own',
     );
   if (hasService)
     throw new OtherShop(
       'DATABASE_LAYOUT is shared, but the database in the URL belongs to one service of a shop with separate databases, and the setting ' +
-        'moves no data. Unset DATABASE_LAYOUT to keep that shop, or name another database',
+        'moves no data. Set DATABASE_LAYOUT=separate to keep that shop, or name another database',
     );
 };
 

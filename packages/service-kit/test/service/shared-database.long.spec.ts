@@ -68,6 +68,19 @@ describe('A shop in one database', () => {
     startHost([], { services: modules.map((module) => ({ module, database: url })), env });
   const withSearchPath = (path: string) => `${url}?options=-c%20search_path%3D${path}`;
 
+  it('gets a random id at the first start of a release that assigns one, and keeps it', async () => {
+    const startAndReadId = async () => {
+      await start();
+      return run(`select obj_description('eventing.shared_shop'::regclass) as id`);
+    };
+    const first = await startAndReadId();
+    expect(await startAndReadId()).to.deep.equal(first);
+    await run('comment on table eventing.shared_shop is null');
+    const second = await startAndReadId();
+    expect(second).not.to.deep.equal(first);
+    expect(JSON.stringify(second)).to.match(/"[\da-f-]{36}"/);
+  });
+
   describe('with a wrong setting', () => {
     it('is not started with separate databases, and none is created', async () => {
       await start();
@@ -83,7 +96,8 @@ describe('A shop in one database', () => {
 
     it('is not started beside a shop with separate databases, until it has a prefix of its own', async () => {
       const own = await start(undefined, { DATABASE_PREFIX: prefix });
-      for (const attempt of [start, () => check(shared)]) expect(await failureOf(attempt)).to.include('Unset DATABASE_LAYOUT');
+      for (const attempt of [start, () => check(shared)])
+        expect(await failureOf(attempt)).to.include('Set DATABASE_LAYOUT=separate');
       const second = { ...shared, DATABASE_PREFIX: `${prefix}b` };
       expect(await failureOf(() => start(undefined, second, own))).to.include('belongs to one service');
 
