@@ -27,7 +27,9 @@ export const findClient = async (
   const newer = installed.find(({ version }) => version > serverVersion);
   if (newer) {
     const risk = 'so this server may be unable to restore the backup';
-    stderr.write(`ordermill: warning: ${name} ${newer.version} is newer than the server, ${risk}. ${advice}\n`);
+    // A copy of the server's files has no format of its own.
+    if (name !== 'pg_basebackup')
+      stderr.write(`ordermill: warning: ${name} ${newer.version} is newer than the server, ${risk}. ${advice}\n`);
     return newer.path;
   }
   const [older] = installed;

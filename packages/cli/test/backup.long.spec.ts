@@ -54,11 +54,11 @@ describe('ordermill backup with DATABASE_LAYOUT=shared', () => {
   };
 
   /** Returns a PATH whose pg_dump has this version, and fails after it has printed its arguments. */
-  const fakePgDump = async (version: number): Promise<string> => {
+  const fakePgDump = async (version: number, name = 'pg_dump'): Promise<string> => {
     const path = join(directory, `client-${version}`);
     await mkdir(path);
     const script = `#!/bin/sh\nif [ "$1" = --version ]; then echo "pg_dump (PostgreSQL) ${version}.1"; else echo "$@"; exit 3; fi`;
-    await writeFile(join(path, 'pg_dump'), script, { mode: 0o755 });
+    await writeFile(join(path, name), script, { mode: 0o755 });
     return path;
   };
 
@@ -94,9 +94,9 @@ describe('ordermill backup with DATABASE_LAYOUT=shared', () => {
     expect((await stat(file)).mode.toString(8)).to.match(/600$/);
     expect((await backUp()).output).to.contain('already exists');
 
-    await sql(ownerUrl, 'restored', 'create schema eventing');
-    const options = '--no-owner --no-acl --no-comments --single-transaction --schema=eventing --schema=public'.split(' ');
-    await run('pg_restore', ...options, `--dbname=${new URL('restored', ownerUrl).href}`, file);
+    const env = { PATH: bin, DATABASE_URL: new URL('restored', ownerUrl).href };
+    const restoring = startProgram(mainOf('cli'), env, ['restore', file]);
+    expect(await restoring.exited, restoring.stderr()).to.equal(0);
     expect(await sql(ownerUrl, 'restored', 'select description from orders, eventing.shared_shop')).to.equal('kettle');
   });
 
@@ -146,6 +146,20 @@ describe('ordermill backup with DATABASE_LAYOUT=shared', () => {
     }
   });
 
+  it('names the role that forced row-level security needs, and has all rows with that role', async () => {
+    await sql(ownerUrl, 'live', 'alter table orders enable row level security, force row level security');
+    try {
+      const { code, output, files } = await backUp();
+      expect({ code, files }, output).to.deep.equal({ code: 1, files: [] });
+      expect(output).to.contain('hides rows of orders from shop');
+      await sql(hostUrl, 'live', /create role .*/.exec(output)?.[0].replace('…', 'secret') ?? '');
+      expect(await backUp({ DATABASE_URL: ownerUrl.replace('shop:', 'backup:') })).to.include({ code: 0 });
+      expect(await run('pg_restore', '--file=-', join(folder, 'shop.dump'))).to.contain('kettle');
+    } finally {
+      await sql(ownerUrl, 'live', 'alter table orders disable row level security');
+    }
+  });
+
   it('says what to do about the file of an interrupted backup', async () => {
     await writeFile(join(folder, 'shop.dump.partial'), '');
     expect((await backUp()).output).to.contain('If none is running, delete that file');
@@ -161,6 +175,15 @@ describe('ordermill backup with DATABASE_LAYOUT=shared', () => {
   it('names DATABASE_LAYOUT when it is wrong', async () => {
     await expectRefusal({ DATABASE_URL: new URL('postgres', ownerUrl).href }, 'DATABASE_LAYOUT is shared.*no such shop');
     await expectRefusal({ DATABASE_LAYOUT: '' }, 'pg_basebackup failed.*DATABASE_LAYOUT=shared');
+  });
+
+  it('never runs a pg_basebackup that is older than the server', async () => {
+    const env = { DATABASE_LAYOUT: '', PATH: await fakePgDump(9, 'pg_basebackup') };
+    const hasClient = existsSync(`/usr/lib/postgresql/${serverVersion}/bin/pg_basebackup`);
+    await expectRefusal(
+      env,
+      hasClient ? 'pg_basebackup failed \\(1\\)' : `pg_basebackup 9 is older.*postgresql-client-${serverVersion}`,
+    );
   });
 
   it("finds Debian's pg_dump of the server's version if the PATH has a newer one", async function () {

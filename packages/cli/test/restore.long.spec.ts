@@ -1,4 +1,5 @@
 import { execFile } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
@@ -7,6 +8,7 @@ import {
   mainOf,
   type PrivatePostgres,
   programOrSkip,
+  skipBecause,
   startPostgres,
   startProgram,
   temporaryDirectory,
@@ -14,6 +16,7 @@ import {
 } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';
+import { findClient } from '../src/client-programs.js';
 
 const password = `a@b%41'c`;
 
@@ -30,6 +33,11 @@ const addShop = `
   create table orders (id serial primary key, description citext, customer int references "Host".users);
   insert into orders (description) values ('kettle')`;
 
+const addIndexOnFunction = `
+  create function fold(text) returns text language sql immutable as 'select lower($1)';
+  create function label(text) returns text language plpgsql immutable as 'begin return fold($1); end';
+  create table articles (name text check (label(name) <> '')); create index on articles (label(name)); insert into articles values ('Jug')`;
+
 describe('ordermill restore', () => {
   let directory: string;
   let folder: string;
@@ -45,6 +53,17 @@ describe('ordermill restore', () => {
   };
   const sql = (url: string, text: string): Promise<string> => run('psql', ['--no-psqlrc', '-Atc', text, url]);
   const backUp = (file: string) => run('pg_dump', ['--format=custom', `--file=${file}`, hostUrl]);
+  const expectFacts = async (url: string, facts: Readonly<Record<string, string>>): Promise<void> => {
+    for (const [fact, condition] of Object.entries(facts)) expect(await sql(url, `select ${condition}`), fact).to.equal('t');
+  };
+
+  /** Creates a second database as the host would, and resolves with its URL for the shop's role. */
+  const createEmpty = async (ofHost = ''): Promise<string> => {
+    const name = `empty${databases}`;
+    await sql(hostUrl, `create database ${name} owner shop`);
+    await sql(new URL(name, hostUrl).href, `${addHostObjects}; ${ofHost}`);
+    return new URL(name, shopUrl).href;
+  };
 
   /** The whole database as text, without the random key that pg_dump adds. */
   const readState = async (): Promise<string> => (await run('pg_dump', [hostUrl])).replaceAll(/^\\(un)?restrict .*$/gm, '');
@@ -61,7 +80,12 @@ describe('ordermill restore', () => {
   const restore = async (url: string, flags = ['--in-place', '--yes'], env?: Environment): Promise<string> => {
     const { exited, stdout, stderr } = start(url, ['restore', join(folder, 'shop.dump'), ...flags], env);
     if ((await exited) !== 0) throw new Error(stderr());
-    return stdout();
+    return stdout() + stderr();
+  };
+  const undo = async (outputOfRestore: string): Promise<void> => {
+    const [, command] = /^ {2}ordermill (.*)$/m.exec(outputOfRestore) ?? [];
+    const { exited, stderr } = start(shopUrl, (await run('sh', ['-c', `printf '%s\\n' ${command} --yes`])).split('\n'));
+    expect(await exited, stderr()).to.equal(0);
   };
   const failureOf = (work: Promise<unknown>): Promise<string> => work.then(() => 'it succeeded', String);
 
@@ -168,11 +192,9 @@ describe('ordermill restore', () => {
       'the policy stays': `array(select polname from pg_policy) = '{on a.b}'`,
       'the publication stays': `array(select tablename from pg_publication_tables) = '{orders}'`,
     };
-    for (const [fact, condition] of Object.entries(facts)) expect(await sql(shopUrl, `select ${condition}`), fact).to.equal('t');
+    await expectFacts(shopUrl, facts);
 
-    const [, undo] = /^ {2}ordermill (.*)$/m.exec(output) ?? [];
-    const words = (await run('sh', ['-c', `printf '%s\\n' ${undo} --yes`])).split('\n');
-    expect(await start(shopUrl, words).exited).to.equal(0);
+    await undo(output);
     expect(await readState()).to.equal(state);
   });
 
@@ -212,11 +234,10 @@ describe('ordermill restore', () => {
 
   it('refuses if the present state could not be restored again', async () => {
     await backUp('shop.dump');
-    // A restore has an empty search_path, so it does not find the table in this function.
     await sql(
       shopUrl,
-      `create function count_orders() returns bigint language plpgsql as 'begin return (select count(*) from orders); end';
-       create table totals (total int check (total <= count_orders())); insert into totals values (1)`,
+      `create function max_total() returns int language sql as 'select 1'; create table totals (total int check (total <= max_total()));
+       insert into totals values (1); create or replace function max_total() returns int language sql as 'select 0'`,
     );
     await expectRefusal(shopUrl, 'totals', 'no undo');
   });
@@ -273,11 +294,11 @@ describe('ordermill restore', () => {
     expect(await sql(shopUrl, 'select description from orders')).to.equal('kettle');
   });
 
-  it('claims no outcome if pg_restore dies while an empty database still commits the backup', async () => {
+  it('claims no outcome if psql dies while an empty database still commits the backup', async () => {
     await sql(hostUrl, 'create database committing');
     const empty = new URL('committing', hostUrl).href;
     const { child, exited, stderr } = await startUntilCommitting(empty, []);
-    process.kill(Number(await run('pgrep', ['-P', String(child.pid), 'pg_restore'])), 'SIGKILL');
+    process.kill(Number(await run('pgrep', ['-P', String(child.pid), 'psql'])), 'SIGKILL');
     expect(await exited).to.equal(1);
     expect(stderr()).to.contain('finds no such table');
     await finishCommit();
@@ -299,14 +320,167 @@ describe('ordermill restore', () => {
     await expectRefusal(shopUrl, 'back-up-and-restore.md#separate-databases');
   });
 
-  it('asks first, and refuses while an instance runs, but not for a heartbeat that a backup has brought back', async () => {
-    await sql(shopUrl, `insert into eventing.instances values ('order', now() + interval '1 hour')`);
+  it("asks first, and refuses while the shop's role has a session, even without a heartbeat", async () => {
     await backUp('shop.dump');
-    const instance = new pg.Client(shopUrl).on('error', () => undefined);
-    await instance.connect();
-    await expectRefusal(shopUrl, 'the shop is running (order)');
-    await instance.end();
+    const hanging = new pg.Client(shopUrl).on('error', () => undefined);
+    await hanging.connect();
+    const { rows } = await hanging.query<{ pid: number }>('select pg_backend_pid() as pid');
+    await expectRefusal(shopUrl, 'the shop still has sessions', `${rows[0]?.pid}`);
+    await hanging.end();
+
+    // A backup can bring a heartbeat back.
+    await sql(shopUrl, `insert into eventing.instances values ('order', now() + interval '1 hour')`);
     expect(await failureOf(restore(shopUrl, ['--in-place']))).to.contain('pass --yes');
+  });
+
+  it("takes another shop's backup only with --other-shop, which gives a copy an id of its own", async () => {
+    const readId = (url: string) => sql(url, `select obj_description('eventing.shared_shop'::regclass)`);
+    await sql(shopUrl, `comment on table eventing.shared_shop is 'staging'`);
+    await backUp('shop.dump');
+    await sql(shopUrl, `comment on table eventing.shared_shop is 'live'`);
+    await expectRefusal(shopUrl, 'backup of another shop', '--other-shop');
+    await restore(shopUrl, ['--in-place', '--yes', '--other-shop']);
+    expect(await readId(shopUrl)).to.equal('live');
+
+    const empty = await createEmpty();
+    await restore(empty, ['--other-shop']);
+    expect(await readId(empty)).to.match(/^[\da-f-]{36}$/);
+  });
+
+  it("replaces the services' schemas, also those that only the backup or only the present has, but not the host's", async () => {
+    const addSchema = (name: string) =>
+      `create schema "${name}"; create table "${name}".items as select 5 as count; grant usage on schema "${name}" to reports;
+       insert into eventing.name_owners values ('table', '${name}.items');`;
+    await sql(
+      shopUrl,
+      `${addSchema('Stock.eu')} ${addSchema('older')} insert into eventing.name_owners values ('table', 'Host.users');
+       create function secret() returns int language sql as 'select 1'; revoke all on function secret from public`,
+    );
+    await backUp('shop.dump');
+    await sql(
+      shopUrl,
+      `delete from "Stock.eu".items; drop schema older cascade; delete from eventing.name_owners where name = 'older.items';
+       ${addSchema('newer')} drop function secret; comment on table eventing.shared_shop is 'assigned after the backup'`,
+    );
+    const state = await readState();
+
+    const output = await restore(shopUrl);
+    expect(output).to.contain('leaving the schema Host as it is');
+    await expectFacts(shopUrl, {
+      'the rows are back': `(table "Stock.eu".items) = 5 and (table older.items) = 5`,
+      'the migration can create the newer schema again': `to_regnamespace('newer') is null`,
+      'a dropped function is not opened to everybody': `not has_function_privilege('anon', 'secret()', 'execute')`,
+      'the shop keeps its id': `obj_description('eventing.shared_shop'::regclass) = 'assigned after the backup'`,
+    });
+    await undo(output);
+    expect(await readState()).to.equal(state);
+  });
+
+  it('restores the indexes, checks, columns and views whose functions name no schema', async () => {
+    await sql(
+      shopUrl,
+      `${addIndexOnFunction}; create function search_key(text) returns text language sql immutable as 'select fold($1)';
+       create table brands (name text, key text generated always as (search_key(name)) stored); insert into brands values ('Jug');
+       create function count_articles() returns bigint language plpgsql as 'begin return (select count(*) from public.articles); end';
+       create materialized view totals as select count_articles();
+       create or replace function count_articles() returns bigint language plpgsql as 'begin return (select count(*) from articles); end'`,
+    );
+    await backUp('shop.dump');
+    const empty = await createEmpty();
+    await restore(empty, []);
+    await expectFacts(empty, {
+      'the rows are there': `(select key from brands) = 'jug' and (table totals) = 1`,
+      'the functions are unchanged': `not exists (select from pg_proc where pronamespace = 'public'::regnamespace and proconfig is not null)`,
+    });
+  });
+
+  it('gives each role in an empty database what it had in the backup, and names the missing ones', async () => {
+    await sql(hostUrl, 'create role gone');
+    await sql(
+      shopUrl,
+      `create schema private; create function secret() returns int language sql as 'select 1'; revoke all on function secret from public;
+       create function open() returns int language sql as 'select 1'; comment on table eventing.shared_shop is 'live';
+       grant select on orders to gone, reports with grant option; grant update (description) on orders to reports;
+       grant usage on schema eventing to reports; alter default privileges grant select on tables to reports;
+       alter table orders enable row level security, force row level security; create policy own on orders using (id = 2)`,
+    );
+    await sql(hostUrl, 'set role reports; grant select (id) on orders to anon');
+    await backUp('shop.dump');
+    await sql(hostUrl, 'drop owned by gone; drop role gone');
+    const defaults = ['tables', 'sequences', 'functions', 'schemas'].map((kind) => `grant all on ${kind} to anon`);
+    const ofHost = [...defaults, 'revoke all on functions from public'].map(
+      (each) => `alter default privileges for role shop ${each}`,
+    );
+    const empty = await createEmpty(
+      `${ofHost.join(';')}; alter schema public owner to shop; grant usage on schema public to anon`,
+    );
+
+    expect(await restore(empty, [])).to.contain('role "gone" does not exist');
+    await expectFacts(empty, {
+      'the table stays closed': `not has_table_privilege('anon', 'orders', 'select, insert, update, delete')`,
+      'the sequence stays closed': `not has_sequence_privilege('anon', 'orders_id_seq', 'usage')`,
+      'the function stays closed': `not has_function_privilege('anon', 'secret()', 'execute')`,
+      'the schema stays closed': `not has_schema_privilege('anon', 'private', 'usage')`,
+      'an existing schema is closed': `(select nspacl::text !~ 'anon' from pg_namespace where nspname = 'public')`,
+      'an open function stays open': `has_function_privilege('reports', 'open()', 'execute')`,
+      'a grant on a table is back': `has_table_privilege('reports', 'orders', 'select with grant option')`,
+      'a grant on a column is back': `has_column_privilege('reports', 'orders', 'description', 'update')`,
+      'a grant that was passed on is back': `has_column_privilege('anon', 'orders', 'id', 'select')`,
+      'a grant on a schema is back': `has_schema_privilege('reports', 'eventing', 'usage')`,
+      "the host's defaults stay beside the backup's": `(select defaclacl::text ~ 'anon=.*reports=r' from pg_default_acl where defaclobjtype = 'r')`,
+      'row-level security is back': `(select relrowsecurity and relforcerowsecurity from pg_class join pg_policy on polrelid = pg_class.oid)`,
+      'the shop keeps its id': `obj_description('eventing.shared_shop'::regclass) = 'live'`,
+    });
+  });
+
+  it("leaves out and names the host's objects, and changes nothing if the backup needs them", async () => {
+    await sql(
+      hostUrl,
+      `create extension pg_buffercache; create table settings as select 1 as id; grant select on settings to shop;
+       alter extension pg_buffercache add table settings;
+       update pg_extension set extconfig = array['settings'::regclass::oid], extcondition = '{""}' where extname = 'pg_buffercache'`,
+    );
+    await sql(shopUrl, `select lo_from_bytea(7, 'logo'); create policy own on orders using (exists (table pg_buffercache))`);
+    await backUp('shop.dump');
+    const empty = await createEmpty();
+    expect(await failureOf(restore(empty, []))).to.match(/extension pg_buffercache[^]*does not exist[^]*Nothing was changed/);
+    await expectFacts(empty, { 'large objects do not commit the first half': `to_regclass('orders') is null` });
+
+    await sql(shopUrl, 'drop policy own on orders');
+    await backUp('shop.dump');
+    const output = await restore(empty, []);
+    for (const part of ['extension pg_buffercache', 'rows of settings', 'schema Host', 'EVENT TRIGGER watch'])
+      expect(output).to.contain(part);
+    await expectFacts(empty, { 'the data is there': `(select description from orders) = 'kettle' and lo_get(7) = 'logo'` });
+    await restore(shopUrl);
+    expect(await sql(shopUrl, 'table settings')).to.equal('1');
+  });
+
+  it("starts a development shop's PostgreSQL if it is stopped, and empties its private broker", async function () {
+    const client = await findClient('pg_dump', 18, process).catch(() => undefined);
+    if (!client || process.env['TEST_POSTGRES_BIN']) skipBecause(this, 'They need the embedded PostgreSQL and its client.');
+    const dataDir = join(directory, 'data');
+    const privateDir = join(dataDir, 'rabbitmq');
+    const env = { DATA_DIR: dataDir, DATABASE_LAYOUT: 'shared' };
+    const embedded = await startPostgres(privateDir);
+    try {
+      await sql(embedded.url, addShop.replace('citext, customer int references "Host".users', 'text'));
+      // This version of PostgreSQL ignores the session's search_path while it builds an index.
+      await sql(embedded.url, addIndexOnFunction);
+      expect(await start('', ['backup', join(folder, 'shop.dump')], env).exited).to.equal(0);
+      await sql(embedded.url, 'delete from orders');
+      await mkdir(join(privateDir, 'broker'));
+      await writeFile(join(privateDir, 'broker/complete'), '');
+      await embedded.stop();
+
+      expect(await restore('', ['--in-place', '--yes'], env)).to.contain('run restore-queues');
+      for (const file of ['broker/complete', 'postgres/cluster/postmaster.pid'])
+        expect(existsSync(join(privateDir, file)), file).to.equal(false);
+      await embedded.start();
+      expect(await sql(embedded.url, 'select description from orders')).to.equal('kettle');
+    } finally {
+      await embedded.stop();
+    }
   });
 
   it('also replaces the schemas that --schema names', async () => {
@@ -319,12 +493,19 @@ describe('ordermill restore', () => {
   });
 
   it('restores into an empty database, but not over a shop or for another prefix', async () => {
+    // As a pg_dump before 18.7 sees the columns of a newer server.
+    const setOptions = (column: string, options: string) =>
+      `update pg_attribute set attoptions = '{${options}}' where (attrelid, attname) = ('orders'::regclass, '${column}');`;
+    await sql(hostUrl, setOptions('id', 'pg_attver=7') + setOptions('description', 'pg_attver=7,n_distinct=5'));
     await run('pg_dump', ['--format=custom', '--file=shop.dump', shopUrl]);
     await sql(hostUrl, 'create database empty');
     const empty = new URL('empty', hostUrl).href;
     expect(await failureOf(restore(empty, [], { DATABASE_PREFIX: 'staging' }))).to.contain('set DATABASE_PREFIX=ordermill');
     expect(await restore(empty, [], { AMQP_URL: 'amqp://127.0.0.1:1' })).to.contain('#with-rabbitmq');
     expect(await sql(empty, 'select description from orders')).to.equal('kettle');
+    expect(await sql(empty, `select attoptions from pg_attribute where attrelid = 'orders'::regclass`)).to.contain(
+      'n_distinct=5',
+    );
     expect(await failureOf(restore(empty, []))).to.contain('already holds a shop');
   });
 });

@@ -18,20 +18,23 @@ export const addBackupCommand = (program: Command, terminal: Terminal): void => 
     .argument('<path>', 'a file or directory that does not exist yet')
     .option('--direct', directHelp)
     .action((path: string, { direct = false }: { readonly direct?: boolean }) =>
-      withShopDatabases(program, terminal, async ({ readServerUrl, sharesDatabase, inspectDumpSource }) => {
-        const url = readServerUrl(terminal.env);
-        const target = resolve(path);
-        if (existsSync(target)) throw new CommandFailure(`${target} already exists. Choose a new name`);
+      withShopDatabases(program, terminal, ({ withShopServer, sharesDatabase, inspectDumpSource, inspectServer }) =>
+        withShopServer(terminal, async ({ url }) => {
+          const target = resolve(path);
+          if (existsSync(target)) throw new CommandFailure(`${target} already exists. Choose a new name`);
 
-        if (sharesDatabase(terminal.env)) {
-          const source = await inspectDumpSource(url);
-          if (!source.isDirect && !direct) throw new CommandFailure(poolerRefusal);
-          await dumpDatabase(url, source, target, terminal).catch(explainNoBackup);
-        } else {
-          await copyServer(url, target, terminal).catch(explainNoBackup);
-        }
-        terminal.stdout.write(`ordermill: the backup in ${target} is complete\n`);
-      }),
+          if (sharesDatabase(terminal.env)) {
+            const source = await inspectDumpSource(url).catch(explainNoBackup);
+            if (!source.isDirect && !direct) throw new CommandFailure(poolerRefusal);
+            await dumpDatabase(url, source, target, terminal).catch(explainNoBackup);
+          } else {
+            // A role for replication may have no access to any database.
+            const server = await inspectServer(url).catch(() => undefined);
+            await copyServer(url, server?.version, target, terminal).catch(explainNoBackup);
+          }
+          terminal.stdout.write(`ordermill: the backup in ${target} is complete\n`);
+        }),
+      ),
     );
 };
 
@@ -45,10 +48,11 @@ export const poolerRefusal =
   "so set DATABASE_URL to your host's direct address for this command. If it already is, or the pooler is in session mode, add --direct";
 
 // A backup gets its name when it is complete.
-const copyServer = async (url: string, target: string, terminal: Terminal): Promise<void> => {
+const copyServer = async (url: string, version: number | undefined, target: string, terminal: Terminal): Promise<void> => {
   const directory = `${target}.partial`;
   const options = [`--pgdata=${directory}`, '--checkpoint=fast', ...(terminal.stderr.isTTY ? ['--progress'] : [])];
-  await runClient('pg_basebackup', url, options, terminal, '. For a shop in one database, set DATABASE_LAYOUT=shared');
+  const program = version === undefined ? 'pg_basebackup' : await findClient('pg_basebackup', version, terminal);
+  await runClient(program, url, options, terminal, '. For a shop in one database, set DATABASE_LAYOUT=shared');
   await rename(directory, target);
 };
 

@@ -11,7 +11,11 @@ export const addRestoreCommand = (program: Command, terminal: Terminal): void =>
     .argument('<file>', 'a file that ordermill backup has written')
     .option('--in-place', 'replace the stopped shop in that database, after saving its present state beside the file')
     .addOption(new Option('--undo', 'like --in-place, but take the access rules from the file too').implies({ inPlace: true }))
-    .option('--schema <name...>', 'with --in-place: also replace these schemas, in which your services have tables')
+    .option('--schema <name...>', 'with --in-place: also replace these schemas, besides those in which a service has tables')
+    .option(
+      '--other-shop',
+      "copy another shop's data: the shop in the database keeps its id, and an empty database gets a new one",
+    )
     .option('--yes', 'do not ask for confirmation')
     .option('--direct', directHelp)
     .action((file: string, options: RestoreOptions) =>

@@ -1,50 +1,47 @@
-import { execFile } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { mkdtemp, rm, stat, writeFile } from 'node:fs/promises';
-import { devNull, tmpdir } from 'node:os';
+import { stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { promisify } from 'node:util';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { CommandFailure, confirm, type Terminal, warn } from '@ordermill/console/cli';
 import { databaseNameOf, quoteForShell } from '@ordermill/service-kit/internal';
-import { findClient, runClient } from '../client-programs.js';
+import { findClient } from '../client-programs.js';
 import { dumpDatabase, poolerRefusal } from '../commands/backup.js';
-import { inspectDumpSource, inspectServer, query, readServerUrl } from '../shop-databases.js';
-import { buildReplaceScript } from './replace-script.js';
+import { inspectDumpSource, inspectServer, query, withShopServer } from '../shop-databases.js';
+import { type Backup, guide, readBackup, type Target } from './backup-file.js';
+import { loadInPlace, loadIntoEmpty } from './load-dump.js';
 
-export interface RestoreOptions extends Readonly<Partial<Record<'inPlace' | 'undo' | 'yes' | 'direct', boolean>>> {
+export interface RestoreOptions extends Readonly<Partial<Record<'inPlace' | 'undo' | 'otherShop' | 'yes' | 'direct', boolean>>> {
   readonly schema?: readonly string[];
 }
 
-interface Shop {
-  readonly prefix: string;
-  readonly schema: string;
+interface Shop extends Pick<Backup, 'prefix' | 'schema' | 'id'> {
   /** The id of the table eventing.shared_shop. A restore creates that table again, so the id shows whether it has committed. */
-  readonly tableId?: string;
+  readonly tableId: string;
 }
 
-interface Restore extends RestoreOptions {
-  readonly file: string;
-  readonly url: string;
-  readonly version: number;
-  readonly pgRestore: string;
-  readonly terminal: Terminal;
-}
+type Restore = RestoreOptions & Target;
 
 /** A failure after which the database may hold the backup. */
 class MayHaveChanged extends CommandFailure {}
 
-const guide = 'docs/guides/operating/back-up-and-restore.md';
+export const restore = (path: string, options: RestoreOptions, terminal: Terminal): Promise<void> =>
+  withShopServer(terminal, async ({ url, discardQueues }) => {
+    await restoreFile(resolve(path), url, options, terminal);
+    await discardQueues?.();
+    terminal.stdout.write(`ordermill: the backup is restored. ${describeNextStep(terminal, discardQueues !== undefined)}\n`);
+  });
 
-export const restore = async (path: string, options: RestoreOptions, terminal: Terminal): Promise<void> => {
+const restoreFile = async (file: string, url: string, options: RestoreOptions, terminal: Terminal): Promise<void> => {
   try {
-    const file = resolve(path);
     if ((await stat(file)).isDirectory())
       throw new CommandFailure(`${file} is a directory. To restore a whole server, follow ${guide}#separate-databases`);
-    const url = readServerUrl(terminal.env);
     const { version, isDirect } = await inspectServer(url);
     if (!isDirect && !options.direct) throw new CommandFailure(poolerRefusal);
-    const job = { ...options, file, url, version, terminal, pgRestore: await findClient('pg_restore', version, terminal) };
-    await (options.inPlace ? restoreInPlace(job) : restoreIntoEmpty(job));
+    const pgRestore = await findClient('pg_restore', version, terminal);
+    const job = { ...options, url, terminal, pgRestore, psql: await findClient('psql', version, terminal) };
+    const backup = await readBackup(job, file);
+    await (options.inPlace ? restoreInPlace(job, backup) : restoreIntoEmpty(job, backup));
   } catch (cause) {
     const reason = terminal.interrupted.aborted ? 'the command was interrupted' : (cause as Error).message;
     const message = cause instanceof MayHaveChanged ? cause.message : `Nothing was changed: ${reason}`;
@@ -52,40 +49,44 @@ export const restore = async (path: string, options: RestoreOptions, terminal: T
     if (terminal.interrupted.aborted) warn(terminal, message);
     throw new CommandFailure(message, { cause });
   }
-  const next = terminal.env['AMQP_URL']
-    ? `Before you start the shop, switch to empty queues: ${guide}#with-rabbitmq`
-    : `If the shop uses no RabbitMQ, start it now, and settle what happened after the backup: ${guide}#restore`;
-  terminal.stdout.write(`ordermill: the backup is restored. ${next}\n`);
 };
 
-const restoreIntoEmpty = async (job: Restore): Promise<void> => {
-  const { file, url, pgRestore, terminal } = job;
-  const { prefix } = await readShopOfBackup(job);
+const describeNextStep = ({ env }: Terminal, hasPrivateBroker: boolean): string => {
+  if (hasPrivateBroker) return `Start the shop, whose queues are now empty, and run restore-queues: ${guide}#a-development-shop`;
+  if (env['AMQP_URL']) return `Before you start the shop, switch to empty queues: ${guide}#with-rabbitmq`;
+  return `If the shop uses no RabbitMQ, start it now, and settle what happened after the backup: ${guide}#restore`;
+};
+
+const restoreIntoEmpty = async (job: Restore, backup: Backup): Promise<void> => {
+  const { url, terminal } = job;
+  const { file, prefix } = backup;
   if (databaseNameOf('', terminal.env) !== `${prefix}_`)
     throw new CommandFailure(
       `${file} is the backup of the shop "${prefix}". If you mean that shop, set DATABASE_PREFIX=${prefix}`,
     );
   if ((await query(url, `select from pg_namespace where nspname = 'eventing'`)).length > 0)
     throw new CommandFailure('the database in DATABASE_URL already holds a shop. Name an empty one, or add --in-place');
-  const options = ['--no-owner', '--no-acl', '--no-comments', '--single-transaction', file];
-  await runClient(pgRestore, url, options, terminal).catch((error: unknown) => explainOutcome(error, url, undefined));
+  const shopId = job.otherShop ? randomUUID() : backup.id;
+  const loading = loadIntoEmpty(job, { backup, shopId, schemas: await listSchemasOfOthers(url, backup) });
+  await loading.catch((error: unknown) => explainOutcome(error, url, undefined));
 };
 
-const restoreInPlace = async (job: Restore): Promise<void> => {
-  const { file, url, version, terminal } = job;
-  const psql = await findClient('psql', version, terminal);
-  const { prefix, schema } = await readShopOfBackup(job);
+const restoreInPlace = async (job: Restore, backup: Backup): Promise<void> => {
+  const { url, terminal } = job;
+  const { file, prefix, schema } = backup;
   const shop = await readShop(url);
   if (!shop) throw new CommandFailure('the database in DATABASE_URL holds no shop with DATABASE_LAYOUT=shared');
   if (prefix !== shop.prefix || schema !== shop.schema)
     throw new CommandFailure(
       `${file} is not the backup of the shop "${shop.prefix}" in the schema ${shop.schema}, but of "${prefix}" in ${schema}`,
     );
+  if (backup.id && backup.id !== shop.id && !job.otherShop)
+    throw new CommandFailure(
+      `${file} is the backup of another shop: its id is ${backup.id}, and this shop's is ${shop.id || 'not set'}. ` +
+        "Check the file and the database. To replace this shop's data with the other shop's, add --other-shop",
+    );
   await refuseRunningShop(url);
-  const schemas = ['eventing', schema, ...(job.schema ?? [])];
-  for (const name of schemas)
-    if ((await query(url, 'select from pg_namespace where nspname = $1', [name])).length === 0)
-      throw new CommandFailure(`the database has no schema "${name}"`);
+  const schemas = await listSchemasToReplace(job, backup);
   const { host, pathname } = new URL(url);
   const question = `Replace everything in the schemas ${schemas.join(', ')} of ${host}${pathname} with ${file}?`;
   if (!job.yes && !(await confirm(terminal, question))) throw new CommandFailure('the restore was not confirmed');
@@ -98,8 +99,9 @@ const restoreInPlace = async (job: Restore): Promise<void> => {
     `the present state is saved in ${presentDump}. Restoring, which first waits for the database's open transactions`,
   );
 
-  const inSchemas = { ...job, psql, schemas };
-  await replaceSchemas(inSchemas, { dump: presentDump, rules: presentDump, isTrial: true }).catch((cause: unknown) => {
+  const present = await readBackup(job, presentDump);
+  const load = { schemas, shopId: shop.id };
+  await loadInPlace(job, { ...load, backup: present, rules: present, isTrial: true }).catch((cause: unknown) => {
     throw new CommandFailure(
       `the trial restore of ${presentDump} failed, so there would be no undo: ${(cause as Error).message}`,
     );
@@ -111,87 +113,71 @@ const restoreInPlace = async (job: Restore): Promise<void> => {
   terminal.stdout.write(`ordermill: to undo the restore, run:\n  ${undo}\n`);
   // The access rules come from the present state, so that a role that was shut out after the backup stays out. An undo takes
   // them from its file instead, because the restore has removed the rules of the objects that the backup lacked.
-  const replacing = replaceSchemas(inSchemas, { dump: file, rules: job.undo ? file : presentDump, isTrial: false });
+  const replacing = loadInPlace(job, { ...load, backup, rules: job.undo ? backup : present, isTrial: false });
   await replacing.catch((error: unknown) => explainOutcome(error, url, shop.tableId));
 };
 
-/** Replaces the contents of the schemas with `dump`, and applies the access rules of the dump `rules`. A trial is rolled back. */
-const replaceSchemas = async (
-  job: Restore & { readonly psql: string; readonly schemas: readonly string[] },
-  { dump, rules, isTrial }: { readonly dump: string; readonly rules: string; readonly isTrial: boolean },
-): Promise<void> => {
-  const folder = await mkdtemp(join(tmpdir(), 'ordermill-restore-'));
-  const files = { list: join(folder, 'dump.list'), dump: join(folder, 'dump.sql'), rules: join(folder, 'rules.sql') };
-  const script = join(folder, 'replace.sql');
-  const selection = ['--no-owner', ...job.schemas.map((name) => `--schema=${name}`)];
-  try {
-    const entries = await readDump(job, dump, ['--list']);
-    await writeFile(files.list, entries.replaceAll(/^[\d; ]+(?:ROW SECURITY|POLICY|PUBLICATION) .*$/gm, ''));
-    await readDump(job, dump, [...selection, '--no-acl', `--use-list=${files.list}`, `--file=${files.dump}`]);
-    await readDump(job, rules, [...selection, '--schema-only', `--file=${files.rules}`]);
-    await writeFile(script, buildReplaceScript(isTrial ? 'rollback' : 'commit'));
-    const variables = {
-      ...files,
-      schemas: JSON.stringify(job.schemas),
-      is_trial: isTrial,
-      rules_are_from_dump: dump === rules,
-      ON_ERROR_STOP: 1,
-    };
-    const settings = Object.entries(variables).map(([name, value]) => `--set=${name}=${value}`);
-    await runClient(
-      job.psql,
-      job.url,
-      ['--no-psqlrc', '--quiet', `--output=${devNull}`, ...settings, `--file=${script}`],
-      job.terminal,
-    );
-  } finally {
-    await rm(folder, { recursive: true });
-  }
+/** The shop's own schemas, those that --schema names, and those in which a service has tables, now or in the backup. */
+const listSchemasToReplace = async ({ url, terminal, schema: named = [] }: Restore, backup: Backup): Promise<string[]> => {
+  const present = await query<{ name: string }>(url, 'select nspname as name from pg_namespace');
+  const exists = (schema: string): boolean => backup.hasSchema(schema) || present.some(({ name }) => name === schema);
+  const unknown = named.find((name) => !exists(name));
+  if (unknown !== undefined) throw new CommandFailure(`the database has no schema "${unknown}"`);
+
+  // A table outside the shop's schema is recorded as SCHEMA.TABLE, and both parts may contain dots.
+  const recorded = await query<{ name: string }>(url, `select name from eventing.name_owners where kind = 'table'`);
+  const tables = [...backup.tables, ...recorded.map(({ name }) => name)];
+  const ofServices = new Set(tables.flatMap((table) => [...table.matchAll(/\./g)].map(({ index }) => table.slice(0, index))));
+  // An entity may also map a table of the host.
+  for (const name of await listSchemasOfOthers(url, backup))
+    if (ofServices.delete(name) && !named.includes(name))
+      warn(terminal, `leaving the schema ${name} as it is, because it belongs to another role`);
+  return [...new Set(['eventing', backup.schema, ...[...ofServices].filter(exists), ...named])];
 };
 
-/** Runs pg_restore without a database, and resolves with its output. */
-const readDump = async ({ pgRestore, terminal }: Restore, dump: string, args: readonly string[]): Promise<string> => {
-  const options = { env: terminal.env, signal: terminal.interrupted, maxBuffer: Infinity };
-  const { stdout } = await promisify(execFile)(pgRestore, [...args, dump], options).catch((error: unknown) => {
-    const { stderr = String(error) } = error as { readonly stderr?: string };
-    throw new CommandFailure(
-      `${dump} is cut short, is no backup, or was written by a pg_dump that is newer than the server: ${stderr.trim()}`,
-    );
-  });
-  return stdout;
-};
-
-/** Reads the whole file first, because a backup that is cut short still has its list of contents. */
-const readShopOfBackup = async (job: Restore): Promise<Shop> => {
-  await readDump(job, job.file, [`--file=${devNull}`]);
-  const table = await readDump(job, job.file, ['--data-only', '--schema=eventing', '--table=shared_shop', '--file=-']);
-  const [, prefix, schema] = /^COPY .*\n(.*)\t(.*)$/m.exec(table) ?? [];
-  if (prefix !== undefined && schema !== undefined) return { prefix, schema };
-  throw new CommandFailure(`${job.file} is not the backup of a shop in one database. See ${guide}#separate-databases`);
+/** The schemas that another role owns and uses, and in which the shop's role has no table. A host puts these into each database. */
+const listSchemasOfOthers = async (url: string, { schema }: Backup): Promise<string[]> => {
+  const rows = await query<{ name: string }>(
+    url,
+    `select nspname as name from pg_namespace n,
+       coalesce((select relowner from pg_class where oid = to_regclass('eventing.shared_shop')), quote_ident(current_user)::regrole) shop
+     where nspname not in ('public', $1) and nspowner <> shop
+       and exists (select from pg_depend where (refclassid, refobjid, deptype) = (n.tableoid, n.oid, 'n'))
+       and not exists (select from pg_class where (relnamespace, relowner) = (n.oid, shop))`,
+    [schema],
+  );
+  return rows.map(({ name }) => name);
 };
 
 /** Reads the shop's record. This blocks while the server still runs a restore in place, which has locked the table. */
 const readShop = async (url: string): Promise<Shop | undefined> => {
-  if (!(await hasTable(url, 'eventing.shared_shop'))) return undefined;
-  const [shop] = await query<Shop>(url, 'select prefix, schema, tableoid::text as "tableId" from eventing.shared_shop');
+  if ((await query(url, `select where to_regclass('eventing.shared_shop') is not null`)).length === 0) return undefined;
+  const [shop] = await query<Shop>(
+    url,
+    `select prefix, schema, coalesce(obj_description(tableoid, 'pg_class'), '') as id, tableoid::text as "tableId" from eventing.shared_shop`,
+  );
   return shop;
 };
 
-const hasTable = async (url: string, name: string): Promise<boolean> =>
-  (await query(url, 'select where to_regclass($1) is not null', [name])).length > 0;
-
-/** A recent heartbeat alone proves nothing, because it may have come back with a backup. A running instance is also connected. */
-const refuseRunningShop = async (url: string): Promise<void> => {
-  if (!(await hasTable(url, 'eventing.instances'))) return;
-  const running = await query<{ service: string }>(
+/**
+ * An instance that hangs writes no heartbeats, so any session of the shop's role counts. A session of another role counts only beside a
+ * recent heartbeat, which alone proves nothing, because it may have come back with a backup.
+ */
+const refuseRunningShop = async (url: string, attempt = 1): Promise<void> => {
+  const sessions = await query<{ pid: number }>(
     url,
-    `select distinct service from eventing.instances where seen_at > now() - interval '30 seconds'
-       and exists (select from pg_stat_activity where datname = current_database() and usename is not null and pid <> pg_backend_pid())`,
+    `select pid from pg_stat_activity join pg_roles on pg_roles.oid = usesysid, pg_class shop
+     where shop.oid = 'eventing.shared_shop'::regclass and datname = current_database() and pid <> pg_backend_pid()
+       and coalesce(backend_type, 'client backend') = 'client backend'
+       and (usesysid = relowner or not rolsuper and pg_has_role(usesysid, relowner, 'member')
+         or exists (select from eventing.instances where seen_at > now() - interval '30 seconds'))`,
   );
-  if (running.length === 0) return;
-  const services = running.map(({ service }) => service).join(', ');
+  if (sessions.length === 0) return;
+  // The server lists a session for a moment after its client has left, so this waits five seconds, as DROP DATABASE does.
+  if (attempt < 25) return sleep(200).then(() => refuseRunningShop(url, attempt + 1));
   throw new CommandFailure(
-    `the shop is running (${services}). Stop all its instances. One that was killed appears to run for 30 more seconds`,
+    'the shop still has sessions in the database. Stop all its instances, including any that hang. If only a pooler or a tool is left, ' +
+      `run: select pg_terminate_backend(pid) from unnest(array[${sessions.map(({ pid }) => pid).join(', ')}]) pid`,
   );
 };
 
