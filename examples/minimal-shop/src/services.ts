@@ -5,5 +5,7 @@ export const services = [vouchers];
 
 /** What all processes of this shop must agree on, in development and in production. */
 export const shopSettings = {
+  // All services use one database. A shop cannot change this once it has data.
+  DATABASE_LAYOUT: 'shared',
   SHOP_NAME: 'My Shop',
 };

@@ -11,6 +11,8 @@ export const services = [orders, payments, withRewards(vouchers), inventory, inv
 
 /** What all processes of this shop must agree on, in development and in production. */
 export const shopSettings = {
+  // All services use one database. A shop cannot change this once it has data.
+  DATABASE_LAYOUT: 'shared',
   ORDER_APPROVALS: 'inventory',
   PAYMENT_GATEWAY: process.env.STRIPE_SECRET_KEY?.trim() ? 'stripe' : 'custom',
   PAYMENT_POLICY: 'card',

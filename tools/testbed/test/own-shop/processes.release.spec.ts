@@ -60,8 +60,7 @@ describe('A shop of your own, as separate processes on RabbitMQ', function () {
         timeoutMs,
       });
     shop = clientOf(port);
-    const url = Object.assign(new URL(shared.DATABASE_URL), { pathname: 'ordermill_inventory' });
-    database = new pg.Pool({ connectionString: url.href });
+    database = new pg.Pool({ connectionString: shared.DATABASE_URL });
     // The gateway avoids a service for a moment after it has failed to reach it.
     await eventually(() => shop.available('MUG'));
   });
@@ -87,9 +86,11 @@ describe('A shop of your own, as separate processes on RabbitMQ', function () {
     // Each answer now takes a moment, so the kills hit open transactions.
     await database?.query(`
         create function slow_down() returns trigger language plpgsql as 'begin perform pg_sleep(0.1); return new; end';
-        create trigger slow_down after insert on eventing.event_log for each row execute function slow_down()`);
+        create trigger slow_down after insert on eventing.event_log for each row when (new.service = 'inventory') execute function slow_down()`);
     const countAnswers = async () => {
-      const result = await database?.query('select from eventing.event_log where subject = any($1)', [ids]);
+      const result = await database?.query(`select from eventing.event_log where service = 'inventory' and subject = any($1)`, [
+        ids,
+      ]);
       return result?.rowCount ?? 0;
     };
     for (const answers of [3, 12]) {
