@@ -1,6 +1,7 @@
 // The commands of `npx @ordermill/eventing`. `ordermill eventing` runs the same commands on each of a shop's databases.
 import { addAbortListener } from 'node:events';
 import { parseArgs } from 'node:util';
+import { translateTlsParameters } from './clients/pg-connection.js';
 import { adviseCommand } from './core/advice.js';
 import { type DatabaseClient, limitIdleTime, messageOf } from './core/database-client.js';
 import { removeConsumer } from './features.js';
@@ -166,7 +167,7 @@ const withDatabase = async <Result>(
   const [{ default: pg }, { fromPg }] = await Promise.all([import('pg'), import('./clients/pg.js')]).catch((error: unknown) => {
     throw new Error('The npm package "pg" is missing. Run: npm install pg', { cause: error });
   });
-  const pool = new pg.Pool({ connectionString: url, connectionTimeoutMillis: 10_000 });
+  const pool = new pg.Pool({ connectionString: translateTlsParameters(url), connectionTimeoutMillis: 10_000 });
   if (signal) {
     // Closing the connections makes the running statement fail. The derived signal takes its listeners with it.
     const aborted = AbortSignal.any([signal]);

@@ -1,4 +1,4 @@
-import { PoolerClient } from '@ordermill/eventing/internal';
+import { normalizeDatabaseUrl, PoolerClient } from '@ordermill/eventing/internal';
 import { isError } from '@ordermill/kernel';
 import pg from 'pg';
 
@@ -15,7 +15,7 @@ export class ConnectionPool {
 
   constructor(url: string, size = 3) {
     this.pool = new pg.Pool({
-      connectionString: url,
+      connectionString: normalizeDatabaseUrl(url),
       max: size,
       connectionTimeoutMillis: milliseconds.connect,
       idleTimeoutMillis: milliseconds.idle,

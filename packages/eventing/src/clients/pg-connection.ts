@@ -22,7 +22,17 @@ export const connectionOf = (client: Client, { onNotification, onError }: Connec
 };
 
 /** For the option `listen`. Throws when `pg` cannot be loaded. */
-export const connectorOf = (connectionString: string): ((events: ConnectionEvents) => OwnConnection) => {
+export const connectorOf = (url: string): ((events: ConnectionEvents) => OwnConnection) => {
   const pg = loadPg() as { readonly Client: typeof Client };
-  return (events) => connectionOf(new pg.Client({ connectionString }), events);
+  return (events) => connectionOf(new pg.Client({ connectionString: translateTlsParameters(url) }), events);
+};
+
+/**
+ * Rewrites two parameters of libpq for `pg`, which would ignore `requiressl=1` and connect without TLS, and would read `sslrootcert=system`
+ * as a file name. libpq allows `system` only with `verify-full`, so that mode replaces any other. The CAs are then those of Node.js.
+ */
+export const translateTlsParameters = (url: string): string => {
+  const translated = url.replace(/(?<=[?&])requiressl=1(?=&|$)/, 'ssl=true');
+  if (!/[?&]sslrootcert=system(&|$)/.test(url)) return translated;
+  return translated.replaceAll(/(?<=[?&])(sslmode|sslrootcert)=[^&]*/g, 'sslmode=verify-full');
 };

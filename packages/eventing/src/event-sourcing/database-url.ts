@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import pg from 'pg';
+import { translateTlsParameters } from '../clients/pg-connection.js';
 
 /**
  * Rewrites a PostgreSQL URL, as people and hosting providers write it, so that `new URL`, TypeORM, `pg` and `pg_dump` all read it in the
@@ -7,7 +8,7 @@ import pg from 'pg';
  */
 export const normalizeDatabaseUrl = (url: string): string => {
   const escaped = escapeBarePercentSigns(url.trim()).replaceAll(' ', '%20');
-  return fillEmptyHost(escapeAtSignsInParameters(escaped));
+  return translateTlsParameters(fillEmptyHost(escapeAtSignsInParameters(escaped)));
 };
 
 /** The database that a URL leads to. It asks the driver, because a URL without a path means the database that is named like the user. */

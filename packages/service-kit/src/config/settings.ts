@@ -36,6 +36,16 @@ const findDatabaseUrlFault = (url: string): string | undefined => {
   // Drivers would read part of such a password as the host.
   if (/[/?#].*@/.test(url.replace('://', ''))) return escaping;
   if (!URL.canParse(url)) return 'it needs one host with an optional port number, or ?host=/path for a socket';
+  return findTlsFault(new URL(url).searchParams);
+};
+
+const findTlsFault = (parameters: URLSearchParams): string | undefined => {
+  if (parameters.get('sslkey') && parameters.get('sslpassword'))
+    return 'sslpassword is not supported, so remove it, and decrypt the file in sslkey with "openssl pkey"';
+  // The driver takes any other text, even "false", for a request for TLS, and crashes in the handshake. The other parameters override `ssl`.
+  const isOverridden = ['sslmode', 'sslrootcert', 'sslcert', 'sslkey'].some((name) => parameters.get(name));
+  if (!isOverridden && !/^(true|1|0|no-verify|)$/.test(parameters.get('ssl') ?? ''))
+    return 'replace the parameter ssl with sslmode=verify-full, or with sslmode=disable';
   return undefined;
 };
 

@@ -102,12 +102,30 @@ describe('readEnvironment', () => {
         expect(readEnvironment({ DATABASE_LISTEN_URL }, wakeupSettings).DATABASE_LISTEN_URL).to.equal(DATABASE_URL);
     });
 
+  // With `{}` or `true`, Node.js checks the certificate and the host name against its own CAs.
+  for (const [parameters, ssl] of Object.entries({
+    'sslmode=verify-full&sslrootcert=system': {},
+    'sslrootcert=system': {},
+    'sslrootcert=system&sslmode=no-verify': {},
+    'uselibpqcompat=true&sslmode=require&sslrootcert=system': {},
+    'requiressl=1': true,
+    'requiressl=0': false,
+    'ssl=require&sslmode=verify-full&channel_binding=require': {},
+  }))
+    it(`gives the driver the TLS settings for ${parameters}`, () => {
+      const { DATABASE_URL } = readEnvironment({ ...servers, DATABASE_URL: `postgres://db/shop?${parameters}` }, runnerSettings);
+      expect(new pg.Client(DATABASE_URL).ssl).to.deep.equal(ssl);
+    });
+
   for (const [url, cause] of Object.entries({
     "'postgres://db/shop'": 'remove the quotes',
     'jdbc:postgresql://db/shop': 'does not begin with postgres://',
     'postgres://ada:1?a=b@db/shop': 'in a password',
     'postgres://ada:secret@/shop': 'needs one host',
     'postgres://one:5432,two:5432/shop': 'needs one host',
+    'postgres://db/shop?ssl=false': 'replace the parameter ssl',
+    'postgres://db/shop?ssl=require': 'replace the parameter ssl',
+    'postgres://db/shop?sslkey=client.key&sslpassword=secret': 'sslpassword is not supported',
   }))
     it(`says what is wrong with the database URL ${url}`, () => {
       expect(problemsOf({ ...servers, DATABASE_URL: url }, runnerSettings).join()).to.contain(cause);
