@@ -4,32 +4,39 @@ import type { Logger } from 'pino';
 import { z } from 'zod';
 import { type Environment, readEnvironment } from './environment.js';
 
-const endpoint = 'must be the URL of an OpenTelemetry collector, such as http://localhost:4318';
+const endpoint = (example: string): z.ZodOptional<z.ZodURL> =>
+  z.url({ protocol: /^https?$/, error: `must be the URL of an OpenTelemetry collector, such as ${example}` }).optional();
 const settings = z.object({
-  OTEL_EXPORTER_OTLP_ENDPOINT: z.url({ protocol: /^https?$/, error: endpoint }).optional(),
-  OTEL_SDK_DISABLED: z.string().optional(),
+  OTEL_EXPORTER_OTLP_ENDPOINT: endpoint('http://localhost:4318'),
+  OTEL_EXPORTER_OTLP_TRACES_ENDPOINT: endpoint('http://localhost:4318/v1/traces'),
+  OTEL_TRACES_EXPORTER: z.string().toLowerCase().default('otlp'),
+  OTEL_SDK_DISABLED: z.string().toLowerCase().optional(),
 });
-const protocolSettings = z.object({
-  OTEL_EXPORTER_OTLP_PROTOCOL: z
-    .enum(['http/protobuf', 'http/json'], 'must be http/protobuf or http/json')
-    .default('http/protobuf'),
-});
+const protocols = z.enum(['http/protobuf', 'http/json'], 'must be http/protobuf or http/json');
+const protocolSettings = z.object({ OTEL_EXPORTER_OTLP_PROTOCOL: protocols.default('http/protobuf') });
+const traceProtocolSettings = z.object({ OTEL_EXPORTER_OTLP_TRACES_PROTOCOL: protocols.optional() });
 
-type Protocol = z.output<typeof protocolSettings>['OTEL_EXPORTER_OTLP_PROTOCOL'];
+type Protocol = z.output<typeof protocols>;
 type StopTracing = () => Promise<void>;
 
 const nothingToStop: StopTracing = () => Promise.resolve();
 
 /**
- * Exports traces if OTEL_EXPORTER_OTLP_ENDPOINT is set, unless the application has started an SDK of its own, which then gets our spans. The SDK
+ * Exports traces if an OTLP endpoint is set, unless the application has started an SDK of its own, which then gets our spans. The SDK
  * reads its other variables itself, such as OTEL_TRACES_SAMPLER. The `service` of the log is the name of the service, unless OTEL_SERVICE_NAME is
  * set. The returned function exports the remaining spans.
  */
 export const startTracing = async (env: Environment, log: Logger): Promise<StopTracing> => {
   if (isTracing()) return nothingToStop;
-  const { OTEL_EXPORTER_OTLP_ENDPOINT: url, OTEL_SDK_DISABLED: disabled = '' } = readEnvironment(env, settings);
-  if (url === undefined || disabled.toLowerCase() === 'true') return nothingToStop;
-  const { OTEL_EXPORTER_OTLP_PROTOCOL: protocol } = readEnvironment(env, protocolSettings);
+  const { OTEL_TRACES_EXPORTER: exporter, OTEL_SDK_DISABLED: disabled, ...endpoints } = readEnvironment(env, settings);
+  const url = endpoints.OTEL_EXPORTER_OTLP_TRACES_ENDPOINT ?? endpoints.OTEL_EXPORTER_OTLP_ENDPOINT;
+  if (disabled === 'true' || exporter === 'none') return nothingToStop;
+  if (exporter !== 'otlp') log.warn({ exporter }, 'OTEL_TRACES_EXPORTER is ignored, because only otlp and none are supported');
+  if (url === undefined) return nothingToStop;
+  // The general protocol may be grpc, for other programs, so it is checked only if it applies.
+  const protocol =
+    readEnvironment(env, traceProtocolSettings).OTEL_EXPORTER_OTLP_TRACES_PROTOCOL ??
+    readEnvironment(env, protocolSettings).OTEL_EXPORTER_OTLP_PROTOCOL;
   try {
     return await startSdk(protocol, log);
   } catch (err) {

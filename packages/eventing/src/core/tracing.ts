@@ -14,11 +14,11 @@ export const findOpenTelemetry = (): typeof OpenTelemetry | undefined => api;
 // https://www.w3.org/TR/trace-context/#traceparent-header; later versions may add fields at the end.
 const traceparentPattern = /^(?!ff)[\da-f]{2}-(?!0{32})([\da-f]{32})-(?!0{16})([\da-f]{16})-([\da-f]{2})(?=-|$)/;
 
-const requests = new AsyncLocalStorage<string>();
+const requests = new AsyncLocalStorage<{ traceparent: string | undefined }>();
 
-/** Runs `work` in the trace of a request; starts a new trace if its `traceparent` is missing or malformed. */
+/** Runs `work` in the trace of a request. If its `traceparent` is missing or malformed, its first event starts a new trace. */
 export const inTrace = <T>(traceparent: string, work: () => T): T =>
-  requests.run(traceparentPattern.exec(traceparent)?.[0] ?? newTrace(), work);
+  requests.run({ traceparent: traceparentPattern.exec(traceparent)?.[0] }, work);
 
 const scope = '@ordermill/eventing';
 
@@ -39,10 +39,23 @@ type TracerProvider = OpenTelemetry.TracerProvider & {
 /** The `traceparent` of the current span, of the event that is being handled, of the current request, or of a new trace. */
 export const currentTrace = (handled?: CloudEvent): string => {
   const span = api?.trace.getActiveSpan();
-  return span ? traceparentOf(span) : (handled?.traceparent ?? requests.getStore() ?? newTrace());
+  if (span) return traceparentOf(span);
+  if (handled?.traceparent) return handled.traceparent;
+  const request = requests.getStore();
+  if (!request) return startTrace();
+  request.traceparent ??= startTrace();
+  return request.traceparent;
 };
 
-const newTrace = (): string => `00-${randomBytes(16).toString('hex')}-${randomBytes(8).toString('hex')}-01`;
+/** Marks a `traceparent` that was made without an SDK. No span has this id and no sampler was asked, so it is never used as a parent. */
+const noSpanId = '0000000000000001';
+
+/** With an SDK, the trace begins with a real span, so that the application's sampler decides about it. */
+const startTrace = (): string => {
+  const root = startSpan('create event', { kind: 'PRODUCER', parent: undefined, attributes: {} });
+  root?.end();
+  return root?.traceparent ?? `00-${randomBytes(16).toString('hex')}-${noSpanId}-01`;
+};
 
 const traceparentOf = (span: OpenTelemetry.Span): string => {
   const { traceId, spanId, traceFlags } = span.spanContext();
@@ -74,7 +87,7 @@ export const startSpan = (name: string, { kind, parent = '', attributes }: SpanO
   const { context, ROOT_CONTEXT, SpanKind, SpanStatusCode, trace } = api;
   const [, traceId, spanId, flags] = traceparentPattern.exec(parent) ?? [];
   const above =
-    traceId && spanId
+    traceId && spanId && spanId !== noSpanId
       ? trace.setSpanContext(ROOT_CONTEXT, { traceId, spanId, traceFlags: Number(`0x${flags}`) & 1, isRemote: true })
       : ROOT_CONTEXT;
   const span = tracer.startSpan(name, { kind: SpanKind[kind], attributes }, above);
