@@ -27,9 +27,14 @@ export const timesOf = ({ pattern, timeZone }: Omit<ScheduleDefinition, 'missed'
   return (after) => cron.nextRun(new Date(after))?.getTime() ?? Infinity;
 };
 
-/** Throws InvalidValue for an unknown zone, and for a pattern that is not valid or never matches. */
+/** These are no IANA zones, but `Intl` accepts them and picks one of their meanings: it reads BST as the time of Dhaka. */
+const ambiguousZone = /^(ACT|ART|AST|BST|CST|ECT|IST|NST|SST)$/i;
+
+/** Throws InvalidValue for an unknown or ambiguous zone, and for a pattern that is not valid or never matches. */
 export const checkTimes = (definition: ScheduleDefinition): void => {
   const { pattern, timeZone } = definition;
+  if (ambiguousZone.test(timeZone))
+    throw new InvalidValue(`timeZone: "${timeZone}" has several meanings. Use a name such as "Europe/London"`);
   try {
     new Intl.DateTimeFormat('en', { timeZone }).resolvedOptions();
   } catch {

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { planOf, type ScheduleDefinition } from '../../../src/features/cron/planned-times.js';
+import { checkTimes, planOf, type ScheduleDefinition } from '../../../src/features/cron/planned-times.js';
 import { between, changes } from './clock-changes.js';
 
 const [second, minute, hour, day] = [1_000, 60_000, 3_600_000, 86_400_000];
@@ -13,6 +13,14 @@ describe('The planned times of a schedule', () => {
   });
 
   const noon = Date.parse('2026-06-10T12:00Z');
+
+  it('cannot be declared in an ambiguous zone, but continue for a schedule that is stored with one', () => {
+    const daily = (timeZone: string): ScheduleDefinition => ({ pattern: '0 9 * * *', timeZone, missed: 'latest' });
+    for (const zone of ['BST', 'ist']) expect(() => checkTimes(daily(zone))).to.throw(`"${zone}" has several meanings`);
+    for (const zone of ['UTC', 'CET', 'CST6CDT']) checkTimes(daily(zone));
+    expect(planOf(daily('BST'), noon, noon)).to.deep.equal(planOf(daily('Asia/Dhaka'), noon, noon));
+  });
+
   const plan = (pattern: string, missed: ScheduleDefinition['missed'], first: number, now: number) =>
     planOf({ pattern, timeZone: 'UTC', missed }, first, now);
 
