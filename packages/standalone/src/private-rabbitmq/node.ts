@@ -33,9 +33,12 @@ const LOOPBACK = '-kernel inet_dist_use_interface {127,0,0,1}';
 /** Idle threads of Erlang would spin, which takes CPU time from other tests. The server turns this off by itself. */
 const NO_BUSY_WAITING = '+sbwt none +sbwtdcpu none +sbwtdio none';
 
+/** RabbitMQ also reads most of its variables without their prefix, such as DEFAULT_USER, so it inherits only what its programs need to run. */
+const inherited = /^(LANG|LC_\w+|TZ|TMPDIR|USER|LOGNAME|ERL_LIBS|(DY)?LD_\w+|(ASDF|MISE)_\w+)$/;
+
 /** The environment in which the programs of this RabbitMQ and of its Erlang are found. */
 const environmentFor = (server: string): NodeJS.ProcessEnv => ({
-  ...process.env,
+  ...Object.fromEntries(Object.entries(process.env).filter(([name]) => inherited.test(name))),
   PATH: [dirname(server), process.env['PATH'] ?? ''].join(delimiter),
 });
 

@@ -48,8 +48,6 @@ export const startShopBroker = async (options: ShopBrokerOptions): Promise<{ url
     'management.tcp.ip = 127.0.0.1',
     `management.tcp.port = ${pagesPort}`,
   ];
-  // Settings for another RabbitMQ could replace this one's data, password or addresses.
-  for (const name of Object.keys(process.env)) if (name.startsWith('RABBITMQ_')) delete process.env[name];
   const profile = { name: 'ordermill@localhost', plugins: ['rabbitmq_management'], config, erlangArguments: '' };
   const broker = await createNode(server, directory, { ...profile, port, adopt });
   await broker.start();

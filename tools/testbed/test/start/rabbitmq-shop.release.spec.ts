@@ -26,7 +26,8 @@ describe('npm start -- --rabbitmq', function () {
     directory = await temporaryDirectory('ordermill-start-');
     env = { DATA_DIR: join(directory, 'my data'), PORT: String(await freePort()) };
     programOrSkip(this, 'rabbitmq-server');
-    shop = await startShop(env);
+    // RabbitMQ would prefer these variables of the shell to its configuration.
+    shop = await startShop({ ...env, DEFAULT_USER: 'ada', RABBITMQ_DEFAULT_PASS: 'other' });
   });
   after(async () => {
     await stopPrograms();
