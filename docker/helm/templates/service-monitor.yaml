@@ -13,4 +13,6 @@ spec:
       - { key: app.kubernetes.io/component, operator: In, values: [{{ include "ordermill.backends" . | replace " " ", " }}] }
   endpoints:
     - port: http
+      # Otherwise the operator replaces our label `service` with the name of the Kubernetes Service.
+      honorLabels: true
 {{- end }}

@@ -57,6 +57,12 @@ describe('the Helm chart', () => {
     expect(await render(...ingress, '--set', 'env.all.AUTH_MODE=oidc')).to.include('kind: Ingress');
   });
 
+  it('keeps the label `service` of the metrics, by which the alerts and the dashboard select', async () => {
+    const rendered = await render('--set', 'serviceMonitor=true', '--show-only', 'templates/service-monitor.yaml');
+    const [monitor] = parseAllDocuments(rendered);
+    expect(monitor?.getIn(['spec', 'endpoints', 0, 'honorLabels'])).to.equal(true);
+  });
+
   it('renders valid objects for KEDA', async () => {
     const rendered = await render(...production, '--set', 'keda.managementUrl=http://ordermill-rabbitmq:15672/');
     expect(rendered).to.include('kind: ScaledObject').and.not.include('kind: HorizontalPodAutoscaler');
