@@ -76,7 +76,10 @@ export const accessSettings = z
       .enum(['access_token', 'id_token'], 'must be access_token, or id_token where access tokens are opaque')
       .default('access_token'),
     OIDC_REVOKE_TOKENS: z.enum(['true', 'false'], 'must be true or false').optional(),
-    OIDC_AUTHORIZATION_PARAMS: z.string().default(''),
+    OIDC_AUTHORIZATION_PARAMS: z
+      .string()
+      .regex(/^(?!["'])/, 'remove the quotes, which have become part of the value')
+      .default(''),
   })
   .refine(({ OIDC_CLIENT_ID, PUBLIC_URL }) => OIDC_CLIENT_ID === undefined || PUBLIC_URL !== undefined, {
     path: ['PUBLIC_URL'],
