@@ -23,10 +23,6 @@ export const withLibpqConnection = async (
   env: Environment,
   work: (connection: LibpqConnection) => Promise<void>,
 ): Promise<void> => {
-  // The driver would look for a file of this name.
-  const withoutSystem = url.replace(/(?<=[?&])sslrootcert=system(?=&|$)/, 'ssl=true');
-  if (withoutSystem !== url) return withLibpqConnection(withoutSystem, { ...env, PGSSLROOTCERT: 'system' }, work);
-
   const { host, port, user = '', database = '', password, ssl } = new pg.Client(url);
   const { searchParams } = new URL(url);
   const directory = await mkdtemp(join(tmpdir(), 'ordermill-tls-'));

@@ -39,6 +39,7 @@ export const rabbitMqBus = (
     urls,
     name: `ordermill ${name}`,
     topology: withSubscribers(topologyOf(catalog), subscribers),
+    connectAfter: guard?.databasesAccepted,
     onConnect: guard?.check,
     onError: (err) => {
       if (err instanceof OtherShop) log.error(err.message);

@@ -124,6 +124,7 @@ const runUntil = async (
     },
     async (answerWith) => {
       service = await create();
+      guard.acceptDatabases();
       // Orders can be placed while the broker is away.
       answerWith(service.listener);
       if (isTypeOrmService(module)) await guard.verify(stopping);

@@ -24,6 +24,8 @@ export interface VirtualHostOptions {
   readonly databaseUrl?: string | undefined;
   /** The operator says that the queues of an unmarked virtual host belong to this shop. */
   readonly claim?: boolean;
+  /** For a program that may run before its databases have accepted its settings. It leaves an unmarked virtual host unmarked. */
+  readonly onlyChecks?: boolean;
 }
 
 /** Keeps a program away from the virtual host of another shop. A shop with its own DATABASE_PREFIX or a shared database marks its own. */
@@ -33,6 +35,12 @@ export class VirtualHostGuard {
   private readonly refusal = new AbortController();
   /** Aborted with `OtherShop`. That can be long after the start, because the shop's services start without their broker. */
   readonly refused: AbortSignal = this.refusal.signal;
+  /** Call this when the databases have accepted the settings. `verify` calls it too. */
+  acceptDatabases = (): void => undefined;
+  /** A bus waits for this, because after a start that a database refuses, its mark or its queues would keep the corrected settings out. */
+  readonly databasesAccepted = new Promise<void>((resolve) => {
+    this.acceptDatabases = resolve;
+  });
 
   constructor(
     private readonly urls: readonly string[],
@@ -46,6 +54,7 @@ export class VirtualHostGuard {
    * leaves the check to the bus. An added service must wait, because its connections do not pass this guard.
    */
   async verify(stopping: AbortSignal, { waitForBroker = true } = {}): Promise<void> {
+    this.acceptDatabases();
     if (this.isAccepted) return;
     const givenUp = new AbortController();
     const onError = (err: unknown): void => {
@@ -91,7 +100,7 @@ export class VirtualHostGuard {
       await channel.run((open) => open.deleteExchange(trial));
       throw usedWithoutMark(shop);
     }
-    await declareMark(channel, mark, shop);
+    if (!this.options.onlyChecks || (await hasExchange(channel, mark))) await declareMark(channel, mark, shop);
   }
 }
 

@@ -1,4 +1,4 @@
-import { withChannel } from '@ordermill/testbed/eventing';
+import { createEmptyDatabase, withChannel } from '@ordermill/testbed/eventing';
 import { eventually, type PrivateRabbitmq, skipWithoutRabbitmq, startRabbitmq } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { pino } from 'pino';
@@ -73,6 +73,28 @@ describe('Two shops on one virtual host', () => {
     await arrive('staging', true);
     await arrive('staging');
     expect(await failureOf(() => arrive('other', true))).to.include('DATABASE_PREFIX is not "other"');
+  });
+
+  it('leaves the virtual host free after a start that the database refuses', async () => {
+    const services = [{ module: bareService('order'), database: await createEmptyDatabase() }];
+    const shared = { DATABASE_LAYOUT: 'shared' };
+    await startHost([], { services, env: shared });
+    await stopHosts();
+    // The bus would have time to connect while the first service opens its own database.
+    const both = [{ module: bareService('payment'), database: await createEmptyDatabase() }, ...services];
+    for (const env of [{}, { DATABASE_PREFIX: 'wrong' }])
+      expect(await failureOf(() => startHost([], { services: both, broker: url, env }))).to.include('holds a whole shop');
+    await startHost([], { services, broker: url, env: shared });
+  });
+
+  it('lets the console check a mark, but not create one', async () => {
+    const check = () =>
+      new VirtualHostGuard([url], { env: { DATABASE_PREFIX: 'wrong' }, log, onlyChecks: true }).verify(
+        new AbortController().signal,
+      );
+    await check();
+    await arrive('live');
+    expect(await failureOf(check)).to.include('DATABASE_PREFIX is not "wrong"');
   });
 
   it('restores a lost mark when a running shop reconnects', async () => {

@@ -40,6 +40,8 @@ export interface RabbitMqOptions {
   readonly encode?: ((event: CloudEvent) => EncodedMessage | undefined) | undefined;
   /** Called with a published event, without its data, that has reached no queue. `publish` resolves. Must not throw. */
   readonly onUnrouted?: ((event: CloudEvent) => void) | undefined;
+  /** The bus does not connect until this resolves. Must not reject. */
+  readonly connectAfter?: Promise<unknown> | undefined;
   /** Runs first on each connection. If it rejects, the bus connects again. */
   readonly onConnect?: ((model: ChannelModel) => Promise<void>) | undefined;
   /** Called with every error. The bus recovers. */
@@ -259,12 +261,12 @@ export class RabbitMqEventBus extends EventBus {
   }
 
   private connect(role: string, setUp: (model: ChannelModel) => Promise<void>): Connection {
-    const { urls, tls, name = 'ordermill', onConnect } = this.options;
+    const { urls, tls, name = 'ordermill', connectAfter, onConnect } = this.options;
     const prepare = async (model: ChannelModel): Promise<void> => {
       await onConnect?.(model);
       await setUp(model);
     };
-    return new Connection({ urls, tls, name: `${name} ${role}`, prepare, onError: this.onError });
+    return new Connection({ urls, tls, name: `${name} ${role}`, connectAfter, prepare, onError: this.onError });
   }
 }
 

@@ -10,6 +10,8 @@ import { addressOf } from './urls.js';
 export interface ConnectionOptions extends Pick<ConnectOptions, 'name' | 'tls'> {
   /** Tried in turn, beginning with a random one. */
   readonly urls: readonly string[];
+  /** The first attempt waits for this. */
+  readonly connectAfter?: Promise<unknown> | undefined;
   /** Runs on every new connection before it is used. */
   readonly prepare: (model: ChannelModel) => Promise<void>;
   readonly onError: (error: unknown) => void;
@@ -92,6 +94,8 @@ export class Connection {
   }
 
   private async run(): Promise<void> {
+    if (this.options.connectAfter) await Promise.race([this.options.connectAfter, this.closed]);
+    if (this.closing.signal.aborted) return;
     const socket = new AbortController();
     this.socket = socket;
     const model = await this.connect(socket);
