@@ -34,6 +34,17 @@ const allowed = [
 /** A program gives `wire` to `extendService`. Only the service itself calls that of a module, with the settings that it has read. */
 const callsWire = /^\S+ \w+Module\.wire\(settings\)/;
 
+/** A program only receives `wiring` and `get`, which now offer and accept more. The next test compiles the programs that use them. */
+const widened = [
+  '.wire(wiring).container: required now',
+  '.wire(wiring).use(tokens): was TokensOf<Parameters>, is NoInfer<Listed<Parameters>>',
+  '.wire(wiring).provide(tokens): was TokensOf<Parameters>, is NoInfer<Listed<Parameters>>',
+  '.wire(wiring).provide(port): was Token<Instance>, is Identifier<Instance>',
+  '.wire(wiring).value(token): was Token<Instance>, is Identifier<Instance>',
+  '.adapters(get)(token): was Token<Instance>, is Identifier<Instance>',
+];
+const affectsPrograms = (change: string): boolean => !callsWire.test(change) && !widened.some((end) => change.endsWith(end));
+
 /** Examples keep their folders. A code block is often a fragment, so it gets the usual variables, and may have errors with any version. */
 const programs = new Map([
   ['released/package.json', '{ "type": "module" }'],
@@ -56,7 +67,7 @@ describe('This version', () => {
     expect([...shown]).to.include.members(['createEventing', 'extendService', 'new PermanentError']);
     const released = new Map([...entriesOf(unpackRelease(lastRelease))].filter(([entry]) => forUsers.test(entry)));
     const { removed, changed } = compareExports(released, entriesOf(repository), (name) => shown.has(name));
-    expect([...removed, ...changed.filter((change) => !callsWire.test(change))]).to.have.members(allowed);
+    expect([...removed, ...changed.filter(affectsPrograms)]).to.have.members(allowed);
   });
 
   it(`compiles the examples and the guides' code of ${lastRelease}`, () => {
