@@ -71,3 +71,4 @@ export {
   type ServiceDescription,
 } from './http/description.js';
 export type { PersonalDataAnswer, PersonalDataCoverage, PersonalDataRequest } from './typeorm/personal-data.js';
+export { personalDataTimeoutMs } from './typeorm/personal-data.js';

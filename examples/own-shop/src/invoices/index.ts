@@ -107,7 +107,7 @@ const issue = async (tx: EntityManager, orderId: string, issuedAt: Date): Promis
 };
 
 /** The law requires a shop to keep its invoices. So an issued one keeps its address, and only loses its link to the user. */
-const storedInvoices = (unitOfWork: TypeOrmUnitOfWork): PersonalDataAdapter => ({
+export const storedInvoices = (unitOfWork: TypeOrmUnitOfWork): PersonalDataAdapter => ({
   export: ({ userId }) => unitOfWork.manager.findBy(Invoice, { userId }),
   erase: async ({ userId, orderIds, pseudonym }) => {
     const { manager } = unitOfWork;

@@ -4,7 +4,7 @@ import { TypeOrmUnitOfWork } from '@ordermill/service-kit';
 import { startTestShop, type TestShop } from '@ordermill/standalone/testing';
 import { expect } from 'chai';
 import { Invoice } from '../../src/invoices/entities.js';
-import { invoices } from '../../src/invoices/index.js';
+import { invoices, storedInvoices } from '../../src/invoices/index.js';
 import { permute } from '../permutations.js';
 
 describe('The invoice service', () => {
@@ -32,6 +32,15 @@ describe('The invoice service', () => {
     const invoice = await readInvoice(order.id);
     expect(invoice).to.contain('Tea Ltd');
     expect(invoice).to.contain('Total: 51.40 EUR\nIncludes 19 % tax: 4.79 EUR\nIncludes 7 % tax: 1.40 EUR');
+  });
+
+  it('keeps an issued invoice after an erasure, but not its link to the user', async () => {
+    const { id } = await shop.get(orderModule, PlaceOrder).execute({ userId: 'cy', amount: '20.00' });
+    await shop.idle();
+    const stored = storedInvoices(shop.get(invoices, TypeOrmUnitOfWork));
+    await stored.erase({ userId: 'cy', orderIds: [id], pseudonym: 'erased-1' });
+    expect(await stored.export({ userId: 'cy', orderIds: [id] })).to.deep.equal([]);
+    expect(await stored.export({ userId: 'erased-1', orderIds: [id] })).to.have.nested.property('[0].orderId', id);
   });
 
   it('takes a discount off the tax, and issues an invoice for an order of only fees', async () => {

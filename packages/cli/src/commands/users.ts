@@ -45,7 +45,7 @@ const eraseUser = async (session: Session, userId: string, isConfirmed: boolean)
 
 const warnOfUncovered = (session: Session, services: readonly string[] = []): void => {
   if (services.length > 0)
-    warn(session, `This has not reached the tables of ${services.join(', ')}. Give each of these services personalData.`);
+    warn(session, `This has not reached the tables of ${services.join(', ')}. Each must be in the shop, with personalData.`);
 };
 
 /** Customers ask by name or email. An empty result for one of those must not look like a finished task. */

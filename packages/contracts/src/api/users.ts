@@ -12,7 +12,7 @@ const uncoveredServices = z
   .array(notPersonal(z.string().meta({ examples: ['inventory'] })))
   .exactOptional()
   .meta({
-    description: 'Added services whose tables were not reached, because they have no `personalData`. Absent if there are none.',
+    description: 'Added services that were not reached, as they are not listed or lack `personalData`. Absent if there are none.',
   });
 
 /** An added service with `personalData` has a further field under its name. */

@@ -8,30 +8,29 @@ import {
   type PersonalDataAnswer,
   type PersonalDataCoverage,
   type PersonalDataRequest,
+  personalDataTimeoutMs,
   webhookQueue,
 } from '@ordermill/service-kit/internal';
 
-/** Returns the added services that have `personalData`, and the names of those whose tables cannot be reached. */
+/** Returns the added services that have `personalData`, and the names of those that cannot be reached, also if the shop does not list them. */
 export const findAddedServices = async (databases: readonly ServiceDatabase[]) => {
   const builtIn = new Set<string>([...serviceNames, webhookQueue.service]);
   const added = databases.filter(({ service }) => !builtIn.has(service));
-  const coverages = await Promise.all(added.map(readCoverage));
-  return {
-    answering: added.filter((_, index) => coverages[index] === 'answers'),
-    uncovered: added.filter((_, index) => coverages[index] === 'missing').map(({ service }) => service),
-  };
+  const rows = (await Promise.all(databases.map(readCoverages))).flat();
+  const coverages = new Map(rows.map(({ service, coverage }) => [service, coverage]));
+  const answering = added.filter(({ service }) => coverages.get(service) === 'answers');
+  const names = new Set([...added, ...rows].map(({ service }) => service));
+  for (const { service } of answering) names.delete(service);
+  return { answering, uncovered: [...names].filter((name) => coverages.get(name) !== 'no tables') };
 };
 
 /** A service that uses only the library, or that still runs 0.11.0, has recorded nothing. */
-const readCoverage = async (database: ServiceDatabase): Promise<PersonalDataCoverage> => {
+const readCoverages = async (database: ServiceDatabase): Promise<{ service: string; coverage: PersonalDataCoverage }[]> => {
   const tables = await database.query({ text: `select where to_regclass('eventing.personal_data') is not null` });
-  if (tables.length === 0) return 'missing';
-  const text = 'select coverage from eventing.personal_data where service = $1';
-  const [row] = await database.query<{ coverage: PersonalDataCoverage }>({ text, values: [database.service] });
-  return row?.coverage ?? 'missing';
+  return tables.length === 0 ? [] : database.query({ text: 'select service, coverage from eventing.personal_data' });
 };
 
-const milliseconds = { answer: 20_000, poll: 100 };
+const milliseconds = { answer: personalDataTimeoutMs, poll: 100 };
 
 /** Resolves with the result of each service. If one fails, this rejects once all have answered. */
 export const askServices = async (

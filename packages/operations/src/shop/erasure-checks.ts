@@ -11,7 +11,7 @@ import {
   type Sources,
 } from '@ordermill/console/internal';
 import { archiveService } from '@ordermill/contracts/internal';
-import { groupBy } from '@ordermill/eventing/internal';
+import { groupBy, matchesTopic } from '@ordermill/eventing/internal';
 import { DomainError } from '@ordermill/kernel';
 import { streamsIn } from './erasure-sql.js';
 import { recipientsOf } from './shop.js';
@@ -62,10 +62,14 @@ export const expectNoRefusedEvents = async (
 const restMs = 120_000;
 
 /** Expects that every published event of these orders was handled some time ago by all services that receive it. */
-export const expectAllHandled = async (orderIds: readonly string[], { databases, broker, inboxMs }: Sources): Promise<void> => {
+export const expectAllHandled = async (
+  orderIds: readonly string[],
+  { databases, broker, inboxMs }: Sources,
+  withPersonalData: readonly ServiceDatabase[] = [],
+): Promise<void> => {
   const read = databases.map(async (database) =>
-    database.query<{ id: string; source: string; type: string; subject: string }>({
-      text: `select id, metadata ->> 'source' as source, type, subject from eventing.event_log
+    database.query<{ id: string; source: string; type: string; subject: string; at: Date }>({
+      text: `select id, metadata ->> 'source' as source, type, subject, appended_at as at from eventing.event_log
              where (stream = any($1) or (stream is null and subject = any($2))) and not internal
                and appended_at > now() - $3 * interval '1 ms'`,
       values: [await streamsIn(database, orderIds), orderIds, inboxMs],
@@ -77,14 +81,19 @@ export const expectAllHandled = async (orderIds: readonly string[], { databases,
   const audit = groupBy(actions.flat(), ({ eventId }) => eventId);
   const unhandled: Unhandled[] = [];
   for (const database of databases) {
-    // Another consumer, such as that of webhooks, may be newer than an event. Nothing waits for it when its queues are empty.
+    // Another consumer, such as that of webhooks, may be newer than an event. So it counts if it was bound in time, or if its queues are not empty.
     const filled = (await readQueues(broker, [database])).filter(({ role, ready }) => role !== 'dead letters' && ready > 0);
     const behind = (await database.consumers()).filter(({ consumer }) => filled.some(({ service }) => service === consumer));
+    const bindings = withPersonalData.includes(database) ? await readRunningBindings(database) : [];
+    const expecting = (type: string, at: Date): readonly string[] => {
+      const bound = bindings.filter(({ pattern, since }) => since <= at && matchesTopic(pattern, type));
+      return [archiveService, ...recipientsOf(type), ...boundTo(type, behind), ...bound.map(({ consumer }) => consumer)];
+    };
     const handled = (await readHandled(database, events)).filter(({ handledAt }) => handledAt.getTime() < Date.now() - restMs);
     const atRest = new Set([...handled, ...(await readHeld(database, orderIds))].map(({ consumer, id }) => `${consumer} ${id}`));
     for (const consumer of await database.consumerNames()) {
       const waiting = events
-        .filter(({ type }) => [archiveService, ...recipientsOf(type), ...boundTo(type, behind)].includes(consumer))
+        .filter(({ type, at }) => expecting(type, at).includes(consumer))
         .filter(({ id }) => !atRest.has(`${consumer} ${id}`) && !isDiscarded(id, consumer, audit.get(id) ?? []));
       if (waiting.length > 0) unhandled.push({ database, consumer, events: waiting });
     }
@@ -97,6 +106,13 @@ export const expectAllHandled = async (orderIds: readonly string[], { databases,
       `The consumer "${first.consumer}" has not handled these events, or only just now: ${listEvents(first.events)}. Try again in two minutes. If its handler was added after the events were published, replay them to that consumer.`,
     );
 };
+
+/** A queue does not count the events that a running instance has taken, although their handlers can still store personal data. */
+const readRunningBindings = (database: ServiceDatabase): Promise<{ consumer: string; pattern: string; since: Date }[]> =>
+  database.query({
+    text: `select consumer, pattern, since from eventing.bindings where transport <> 'custom'
+           and exists (select from eventing.instances where consumers ? consumer and seen_at > now() - interval '2 minutes')`,
+  });
 
 interface Unhandled {
   readonly database: ServiceDatabase;

@@ -98,7 +98,7 @@ export const eraseUser = async (
   await expectNoDeadLetters(userId, ids, sources);
   await expectNoFormerWebhooks(sources, orderUrl);
   await expectNoRefusedEvents(ids, databases);
-  await expectAllHandled(ids, sources);
+  await expectAllHandled(ids, sources, answering);
   await expectNoNewEvents(ids, databases);
   const pseudonym = await begin(archive, userId, actor);
   for (let from = 0; from < orderIds.length; from += ordersAtOnce)
@@ -112,7 +112,7 @@ export const eraseUser = async (
   await eraseSubjects(voucherIds, (service) => service !== 'voucher');
   await eraseSubjects(voucherIds, (service) => service === 'voucher');
   await eraseSubjects(orderIds, (service) => service !== 'order');
-  // Their timers have the pseudonym by now, so none of them can store the user's id again.
+  // Their timers about these orders have the pseudonym by now, so none of those can store the user's id again.
   await askServices(answering, { erase: { userId, orderIds, pseudonym } });
   await eraseSubjects(orderIds, (service) => service === 'order');
   await expectNoRebuild(databases); // it may have read the old events

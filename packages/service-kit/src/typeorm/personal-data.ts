@@ -1,6 +1,6 @@
 // The operations service has the database of every service, but not its address. So it stores a request there, and waits for the answer.
 import type { Database } from '@ordermill/eventing/event-sourcing';
-import { messageOf, pausedFor } from '@ordermill/eventing/internal';
+import { messageOf, pausedFor, withDeadline } from '@ordermill/eventing/internal';
 import type { Background } from '../service/module.js';
 import type { TypeOrmUnitOfWork } from './unit-of-work.js';
 
@@ -39,6 +39,7 @@ export const recordCoverage = (database: Database, coverage: PersonalDataCoverag
     values: [database.service, coverage],
   });
 
+export const personalDataTimeoutMs = 20_000;
 const pollMs = 1_000;
 
 /** Answers the requests for this service. Of several replicas, one takes each request. */
@@ -99,9 +100,12 @@ export class PersonalDataRequests implements Background {
     await manager.query('update eventing.personal_data_requests set answer = $2 where id = $1', [id, answer]);
   }
 
+  /** A call that never ends must not hold up later requests. */
   private async call(request: PersonalDataRequest): Promise<unknown> {
-    if ('export' in request) return this.adapter.export(request.export);
-    await this.adapter.erase(request.erase);
-    return undefined;
+    const call = 'export' in request ? this.adapter.export(request.export) : this.adapter.erase(request.erase);
+    const result = await withDeadline(Promise.resolve(call), personalDataTimeoutMs, () => {
+      throw new Error(`it took longer than ${personalDataTimeoutMs / 1_000} seconds`);
+    });
+    return 'export' in request ? result : undefined;
   }
 }
