@@ -16,7 +16,7 @@ describe('An added service', () => {
       DATABASE_URL,
       DATABASE_LAYOUT: 'shared',
       PORT: '0',
-      AUTH_STATIC_TOKENS: 'admin=root:admin,ada=ada,bob=bob',
+      AUTH_STATIC_TOKENS: 'admin=root:admin,ada=ada,bob=bob,cy=cy',
       PAYMENT_POLICY: 'always',
       DISPATCH_DELAY_MS: '0',
       DELIVERY_DELAY_MS: '0',
@@ -32,6 +32,15 @@ describe('An added service', () => {
     return { status: response.status, text, body: (text.startsWith('{') ? JSON.parse(text) : {}) as Record<string, unknown> };
   };
   const rowsOf = async (text: string) => (await pool.query<Record<string, unknown>>(text)).rows;
+
+  const erase = async (user: string) => {
+    // An erasure waits until the last change is two minutes old.
+    await pool.query(`update eventing.inbox set handled_at = handled_at - interval '3 minutes';
+      update eventing.event_log set appended_at = appended_at - interval '3 minutes';
+      update eventing.bindings set since = since - interval '3 minutes';
+      update archive set archived_at = archived_at - interval '3 minutes'`);
+    return (await call('DELETE', `/api/ops/users/${user}`, 'admin')).body;
+  };
 
   const readValidDocument = async (path: string) => {
     const { text, body } = await call('GET', path);
@@ -59,6 +68,7 @@ describe('An added service', () => {
       '/api/loyalty/tiers/{name}.put.requestBody.content.application/json.schema.required[0]': 'name',
       '/api/loyalty/tiers/{name}.put.description': 'Needs the role `marketing` or `admin`.',
       '/api/loyalty/members.post.parameters.length': 0,
+      '/api/loyalty/members.get.parameters[0].name': 'tier',
       '/api/loyalty/questions.patch.security.length': 0,
     });
   });
@@ -85,19 +95,12 @@ describe('An added service', () => {
       }),
     );
 
-    const erase = async () => {
-      // An erasure waits until the last change is two minutes old.
-      await pool.query(`update eventing.inbox set handled_at = handled_at - interval '3 minutes';
-        update eventing.event_log set appended_at = appended_at - interval '3 minutes';
-        update archive set archived_at = archived_at - interval '3 minutes'`);
-      return (await call('DELETE', '/api/ops/users/ada', 'admin')).body;
-    };
     await pool.query(`insert into points values ('broken', null)`);
-    await eventually(async () => expect((await erase())['detail']).to.match(/loyalty has not erased.*the table is broken/));
+    await eventually(async () => expect((await erase('ada'))['detail']).to.match(/loyalty has not erased.*the table is broken/));
     expect(await rowsOf(`select from points where user_id = 'ada'`)).to.have.length(1);
 
     await pool.query(`delete from points where user_id = 'broken'`);
-    expect(await erase()).to.deep.equal({ orders: 1, uncoveredServices: ['forgetful'] });
+    expect(await erase('ada')).to.deep.equal({ orders: 1, uncoveredServices: ['forgetful'] });
     const [order] = await rowsOf('select user_id from orders');
     expect(order?.['user_id']).to.match(/^erased-/);
     expect(await rowsOf('select user_id from points where order_id is not null')).to.deep.equal([order]);
@@ -108,5 +111,23 @@ describe('An added service', () => {
     expect(await call('POST', '/api/loyalty/members', 'bob')).to.include({ status: 204 });
     expect((await call('DELETE', '/api/ops/users/bob', 'admin')).body).to.include({ orders: 0 });
     expect(await rowsOf(`select from points where user_id = 'bob'`)).to.deep.equal([]);
+  });
+
+  it('blocks an erasure while it is still handling an event of the user', async () => {
+    const client = await pool.connect();
+    try {
+      await client.query('select pg_advisory_lock(7)');
+      await call('POST', '/api/orders', 'cy', { amount: '20.00' });
+      await eventually(async () => expect((await erase('cy'))['detail']).to.include('"loyalty" has not handled'));
+    } finally {
+      client.release(true);
+    }
+    await eventually(async () => expect(await erase('cy')).to.include({ orders: 1 }));
+    expect(await rowsOf(`select from points where user_id = 'cy'`)).to.deep.equal([]);
+  });
+
+  it('is named by an erasure after the shop has stopped listing it', async () => {
+    await pool.query(`insert into eventing.personal_data values ('removed', 'answers')`);
+    expect((await erase('bob'))['uncoveredServices']).to.deep.equal(['forgetful', 'removed']);
   });
 });

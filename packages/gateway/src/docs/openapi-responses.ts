@@ -115,7 +115,7 @@ const problemsOf = (operation: DescribedOperation): ProblemCode[] => {
     [query !== undefined || headers !== undefined, ['invalid_request']],
     [body !== undefined || method === 'post', bodyProblems],
     [operation.isRepeatable, keyProblems],
-    [true, own],
+    [true, own.filter((code) => Object.hasOwn(problems, code))], // an added service can name others
   ];
   return [...new Set(possible.flatMap(([applies, codes]) => (applies ? codes : [])))];
 };

@@ -3,6 +3,7 @@
 import Router from '@koa/router';
 import { catalog, type Operation } from '@ordermill/contracts';
 import type { EventSchemas } from '@ordermill/eventing';
+import { messageOf } from '@ordermill/eventing/internal';
 import { type AppMiddleware, listOperations, type PrincipalState } from '@ordermill/http-kit';
 import type { z } from 'zod';
 import type { Routers } from '../service/routers.js';
@@ -43,13 +44,9 @@ export interface ServiceDescription {
 }
 
 /** `input`: as clients send a value. `output`: as they receive it. */
-type Convert<Schema> = (schema: Schema, io: 'input' | 'output') => JsonSchema;
+type Convert = (schema: z.ZodType, io: 'input' | 'output') => JsonSchema;
 
-export const describeOperation = (
-  operation: Operation,
-  convert: Convert<z.ZodType>,
-  storesResponses: boolean,
-): DescribedOperation => {
+export const describeOperation = (operation: Operation, convert: Convert, storesResponses: boolean): DescribedOperation => {
   const { method, access, params, query, headers, body } = operation;
   const responses = Object.entries(operation.responses).map(([status, { body: result, events, ...response }]) => [
     status,
@@ -65,6 +62,9 @@ export const describeOperation = (
     isRepeatable: storesResponses && method === 'post' && access !== 'anyone',
   };
 };
+
+type StandardSchema = { readonly '~standard': object };
+type DeclaredEvent = Partial<Pick<DescribedEvent, 'version' | 'description'>> & { readonly data: StandardSchema };
 
 interface Described {
   readonly service: string;
@@ -83,17 +83,17 @@ export const descriptionRoutes = (described: Described): AppMiddleware =>
 
 const describeService = ({ service, routers, storesResponses, events = {}, handles }: Described): ServiceDescription => {
   const schemas: Record<string, JsonSchema> = {};
-  // By Standard JSON Schema, which zod and other libraries implement. A schema without it allows anything.
-  const convert: Convert<{ readonly '~standard': object }> = (schema, io) => {
-    const { jsonSchema } = schema['~standard'] as Partial<z.ZodType['~standard']>;
-    const { $schema: _dialect, ...converted } =
-      jsonSchema?.[io]({ target: 'draft-07', libraryOptions: { unrepresentable: 'any' } }) ?? {};
-    const text = JSON.stringify(converted);
+  const convert = (schema: StandardSchema, io: 'input' | 'output', target = 'draft-2020-12'): JsonSchema => {
+    const { $schema: _dialect, ...converted } = toJsonSchema(schema, io, target);
+    // Some OpenAPI tools know only the older keyword.
+    const text = JSON.stringify(converted).replaceAll(/(?<="|"#\/)\$defs\b/g, 'definitions');
     if (!text.includes('"$ref":"#')) return converted;
     // A recursive or named schema refers to its own root, which must have a place in the whole document.
     const name = `${service}.${Object.keys(schemas).length + 1}`;
-    schemas[name] = JSON.parse(text.replaceAll('"$ref":"#', `"$ref":"#/components/schemas/${name}`)) as JsonSchema;
-    return schemas[name];
+    const root = (schemas[name] = JSON.parse(text.replaceAll('"$ref":"#', `"$ref":"#/components/schemas/${name}`)) as JsonSchema);
+    // The documents list the fields of a schema, but a named one is only a reference to its definition.
+    const definitions = root['definitions'] as Record<string, JsonSchema> | undefined;
+    return definitions?.[root.$ref?.split('/').at(-1) ?? ''] ?? root;
   };
   const operations = routers
     .flatMap(({ router, openRouter }) => [...listOperations(router), ...listOperations(openRouter)])
@@ -105,18 +105,20 @@ const describeService = ({ service, routers, storesResponses, events = {}, handl
   return {
     operations: Object.fromEntries(operations),
     events: ownEvents.map(([type, value]) => {
-      const {
-        data,
-        version = 1,
-        description = '',
-      } = ('~standard' in value ? { data: value } : value) as {
-        data: { '~standard': object };
-        version?: number;
-        description?: string;
-      };
-      const isPublished = type.startsWith(`${service}.`) || !handles?.(type);
-      return { type, description, version, source: isPublished ? `/${service}` : undefined, data: convert(data, 'input') };
+      const { data, version = 1, description = '' } = ('~standard' in value ? { data: value } : value) as DeclaredEvent;
+      const source = type.startsWith(`${service}.`) || !handles?.(type) ? `/${service}` : undefined;
+      return { type, description, version, source, data: convert(data, 'input', 'draft-07') };
     }),
     schemas,
   };
+};
+
+/** By Standard JSON Schema, which zod and other libraries implement. A schema that cannot be converted allows anything, and says why. */
+const toJsonSchema = (schema: StandardSchema, io: 'input' | 'output', target: string): JsonSchema => {
+  try {
+    const { jsonSchema } = schema['~standard'] as Partial<z.ZodType['~standard']>;
+    return jsonSchema?.[io]({ target, libraryOptions: { unrepresentable: 'any' } }) ?? {};
+  } catch (error) {
+    return { description: `This schema cannot be shown: ${messageOf(error)}` };
+  }
 };

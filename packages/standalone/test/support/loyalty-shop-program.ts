@@ -35,6 +35,21 @@ const operations = {
     access: 'user',
     responses: { 204: { description: 'Joined.' } },
   }),
+  search: defineOperation({
+    ...common,
+    method: 'get',
+    path: '/api/loyalty/members',
+    access: 'user',
+    query: z.object({ tier: z.string() }).meta({ id: 'Search' }),
+    responses: {
+      200: { description: 'A name and its points.', body: z.tuple([z.string(), z.int()]) },
+      404: {
+        description: 'Two schemas share an id.',
+        body: z.union([z.string().meta({ id: 'Id' }), z.int().meta({ id: 'Id' })]),
+      },
+    },
+    problems: ['out_of_points' as never],
+  }),
 };
 const openOperations = {
   ask: defineOperation({
@@ -58,13 +73,17 @@ const loyalty = defineTypeOrmService({
     const unitOfWork = get(TypeOrmUnitOfWork);
     const query = (text: string, ...values: unknown[]) => unitOfWork.manager.query<unknown[]>(text, values);
     eventing.on('erp.synced', () => undefined);
-    eventing.on('order.created', ({ subject, data }) => query('insert into points values ($1, $2)', data.userId, subject));
+    eventing.on('order.created', async ({ subject, data }) => {
+      await query('select pg_advisory_xact_lock(7)'); // lets a test hold up the handler
+      await query('insert into points values ($1, $2)', data.userId, subject);
+    });
     return {
       router: mount(operations, {
         setTier: ({ params, ctx }) => {
           if (params.name === 'unknown') ctx.status = 404;
           return params;
         },
+        search: () => ['ada', 1],
         join: async ({ user }) => void (await query('insert into points values ($1, null)', user.userId)),
       }),
       openRouter: mount(openOperations, { ask: ({ body }) => body }),
