@@ -1,7 +1,7 @@
 // Inversify takes a constructor's arguments only from decorators, and one class can be bound with other arguments in each service. So `use` and
 // `provide` bind a stand-in, which has the class's decorators and the listed arguments, and whose constructor returns an instance of the class.
 import 'reflect-metadata';
-import { decorate, inject, injectFromBase, type Newable, type ServiceIdentifier } from 'inversify';
+import { decorate, inject, injectFromBase, type Newable, type ServiceIdentifier, unmanaged } from 'inversify';
 
 /** Returns the class to bind in place of `type`. `create` gets the constructor's arguments. */
 export const withListedArguments = (
@@ -12,7 +12,7 @@ export const withListedArguments = (
   const Root = function (...parameters: unknown[]): object {
     return create(parameters);
   } as unknown as Newable<object>;
-  let standIn = copyDecorators(type, Root);
+  let standIn = copyDecorators(type, Root, listed.length > 0);
   if (listed.length > 0) {
     standIn = class extends standIn {};
     for (const [index, id] of listed.entries()) decorate(inject(id), standIn, index);
@@ -24,9 +24,14 @@ export const withListedArguments = (
 };
 
 /** Returns a subclass of `root` with the metadata of `type` and its base classes, but without parameters that would need decorators. */
-const copyDecorators = (type: object, root: Newable<object>): Newable<object> => {
+const copyDecorators = (type: Newable, root: Newable<object>, hasList: boolean): Newable<object> => {
   if (type === Function.prototype) return root;
-  const copy = class extends copyDecorators(Object.getPrototypeOf(type) as object, root) {};
+  const base = class extends copyDecorators(Object.getPrototypeOf(type) as Newable, root, hasList) {};
+  // Inversify refuses a parameter without a decorator before one that has it, even if the list fills that gap later.
+  if (hasList) for (let index = 0; index < type.length; index++) decorate(unmanaged(), base, index);
+  // A class with parameters of its own passes other arguments to its base.
+  decorate(injectFromBase({ extendConstructorArguments: type.length === 0 }), base);
+  const copy = class extends base {};
   for (const key of Reflect.getOwnMetadataKeys(type)) Reflect.defineMetadata(key, Reflect.getOwnMetadata(key, type), copy);
   decorate(injectFromBase(), copy);
   return copy;

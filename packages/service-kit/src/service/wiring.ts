@@ -28,7 +28,7 @@ export interface Wiring {
     ...tokens: NoInfer<Listed<Parameters>>
   ) => void;
   readonly value: <Instance>(token: Identifier<Instance>, instance: Instance) => void;
-  /** The service's Inversify container. Its default scope is `Singleton`. Singletons are created at the start, and deactivated at the stop. */
+  /** The service's Inversify container. Its default scope is `Singleton`. Singletons without a name or tag are created at the start. */
   readonly container: Container;
 }
 
@@ -93,9 +93,12 @@ export class ServiceContainer {
     return this.container.get(id, options) as never;
   };
 
-  /** Calls the `@preDestroy` methods and the deactivation handlers. */
-  stop(): Promise<void> {
-    return this.container.unbindAllAsync();
+  /** Calls the `@preDestroy` methods and the deactivation handlers. If one fails, this rejects once the others have ended. */
+  async stop(): Promise<void> {
+    const ids = [...this.inspector.bindingService.getNonParentBoundServices()];
+    const stops = ids.map(async (id) => this.container.unbindAsync(id));
+    await Promise.allSettled(stops);
+    await Promise.all(stops);
   }
 
   private replace(token: unknown, to: (syntax: ReturnType<Container['bind']>) => unknown): void {

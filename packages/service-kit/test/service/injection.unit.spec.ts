@@ -143,6 +143,39 @@ describe("Inversify's decorators", () => {
     expect(get(Adapter)).to.deep.include({ listed: stock, dependency: get(Clock) });
   });
 
+  it('work on a parameter after the listed ones, but not in a subclass that has parameters of its own', async () => {
+    class Base {
+      constructor(
+        readonly listed: Stock,
+        readonly dependency?: unknown,
+      ) {}
+    }
+    decorate(inject(Clock), Base, 1);
+    expect((await start(({ use }) => use(Base, Stock))).get(Base).dependency).to.be.instanceOf(SystemClock);
+    class Adapter extends Base {
+      constructor(listed: Stock, retries = 3) {
+        super(listed, retries);
+      }
+    }
+    expect((await start(({ use }) => use(Adapter, Stock))).get(Adapter).dependency).to.equal(3);
+  });
+
+  it('run every @preDestroy, also if one fails', async () => {
+    class Broken {
+      close() {
+        throw new Error('closed already');
+      }
+    }
+    preDestroy()(Broken.prototype, 'close', {});
+    const calls: string[] = [];
+    const container = await start(({ use }) => {
+      use(Broken);
+      use(withLifecycle(calls), Stock);
+    });
+    expect(await container.stop().then(() => 'stopped', String)).to.include('closed already');
+    expect(calls).to.deep.equal(['open', 'close']);
+  });
+
   it('are needed if no argument is listed', async () => {
     expect(await failureOf(({ provide }) => provide(Port, withLifecycle([])))).to.include(
       '"Connection" constructor requires at least 1',
