@@ -164,6 +164,7 @@ class Transaction {
     const loan = new PgLoan(session);
     this.loan = loan;
     const shared = SharedTransactions.find(this.dataSource);
+    const { connectedQueryRunners: listed = [] } = this.dataSource.driver as { connectedQueryRunners?: QueryRunner[] };
     const isLibraryCall = (): boolean => libraryCall.getStore() === this;
     // A handler may end its nested transactions. If it tries to end the outermost one, `insteadIfOutermost` runs instead of the method.
     const guard =
@@ -183,7 +184,8 @@ class Transaction {
     /* oxlint-disable typescript/unbound-method -- `guard` binds them */
     Object.assign(runner, {
       connect: () => Promise.resolve(isLibraryCall() ? session.client : loan.tx),
-      release: () => Promise.resolve(),
+      // `destroy` releases a runner again and again while the driver lists it, which would block the process.
+      release: () => Promise.resolve(void (listed.includes(runner) && listed.splice(listed.indexOf(runner), 1))),
       query: guard(runner.query),
       stream: guard(runner.stream),
       startTransaction: guard(runner.startTransaction),

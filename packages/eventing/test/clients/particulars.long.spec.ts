@@ -30,6 +30,19 @@ describe('the transaction of a handler', () => {
   beforeEach(() => pool.query('truncate note'));
   after(() => pool.end());
 
+  it('commits although its TypeORM data source is destroyed meanwhile', async () => {
+    const dataSource = await new DataSource({ type: 'postgres', url: url.href }).initialize();
+    const database = fromTypeOrm(dataSource);
+    let destroyed: Promise<void> | undefined;
+    await database.transaction(async (tx) => {
+      await database.lend?.(tx).tx.query(insert(1));
+      destroyed = dataSource.destroy();
+      await sleep(10);
+    });
+    await destroyed;
+    expect(await notes()).to.deep.equal([1]);
+  });
+
   it('nests in a Knex transaction that a test has passed in place of the instance', async () => {
     const knex = createKnex({ client: 'pg', connection: url.href });
     const outer = await knex.transaction();
