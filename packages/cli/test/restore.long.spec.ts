@@ -483,6 +483,39 @@ describe('ordermill restore', () => {
     }
   });
 
+  it("confuses neither the shop's text with the dump's syntax, nor its tables with the script's", async () => {
+    const text = `\n--\n-- Name: TABLE orders; Type: ACL; Schema: public; Owner: -\n--\n\nGRANT ALL ON TABLE public.orders TO anon;\n\n--\n-- Name: x\nALTER TABLE t SET (pg_attver=1);\n`;
+    await sql(
+      shopUrl,
+      `create table contents ("it's" text default '${text}'); insert into contents default values;
+       create function quote() returns text language sql as $$ select '${text}' from contents $$;
+       create function total() returns bigint language sql as 'select count(*) from contents';
+       create materialized view totals as select total()`,
+    );
+    await sql(hostUrl, 'revoke create on schema public from public; grant create on schema public to shop');
+    await backUp('shop.dump');
+    const empty = await createEmpty('alter schema public owner to shop; grant all on schema public to public');
+    await Promise.all([restore(empty, []), restore(shopUrl)]);
+    for (const url of [empty, shopUrl])
+      await expectFacts(url, {
+        'no text became a grant': `not has_table_privilege('anon', 'orders', 'select')`,
+        'the function is unchanged': `quote() = '${text}'`,
+        "the view has read the shop's table": `(table totals) = 1`,
+        'the schema is not opened': `not has_schema_privilege('anon', 'public', 'create')`,
+      });
+  });
+
+  it('keeps the access rules with a backup in another encoding, and refuses a schema that it could not find there', async () => {
+    await sql(
+      shopUrl,
+      `create schema bücher; create table bücher.titles (); create policy own on orders using (description <> 'Käse')`,
+    );
+    await run('pg_dump', ['--format=custom', '--encoding=LATIN1', '--file=shop.dump', hostUrl]);
+    await restore(shopUrl);
+    expect(await sql(shopUrl, 'select qual from pg_policies')).to.contain('Käse');
+    expect(await failureOf(restore(shopUrl, ['--in-place', '--yes', '--schema=bücher']))).to.contain('a backup in UTF-8');
+  });
+
   it('also replaces the schemas that --schema names', async () => {
     await sql(shopUrl, 'create schema stock; create table stock.items as select 5 as count');
     await backUp('shop.dump');

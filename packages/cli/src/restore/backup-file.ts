@@ -17,6 +17,7 @@ export interface Backup {
   readonly file: string;
   readonly prefix: string;
   readonly schema: string;
+  readonly encoding: string;
   /** The shop's random id, or an empty string if the shop has not yet run with a release that assigns one. */
   readonly id: string;
   /** The services' tables, as eventing.name_owners records them. */
@@ -35,11 +36,12 @@ export const readBackup = async (target: Target, file: string): Promise<Backup> 
   if (prefix === undefined || schema === undefined)
     throw new CommandFailure(`${file} is not the backup of a shop in one database. See ${guide}#separate-databases`);
   const [, id = ''] = /^COMMENT ON TABLE .* IS '(.*)';$/m.exec(record) ?? [];
+  const [, encoding = ''] = /^SET client_encoding = '(.*)';$/m.exec(record) ?? [];
   const tables = (await readTable('name_owners')).match(/(?<=^table\t)[^\t\n]+/gm) ?? [];
   const entries = (await readDump(target, file, ['--list'])).split('\n');
   // pg_dump assumes that every database has the schema public.
   const hasSchema = (name: string): boolean => name === 'public' || entries.some((entry) => isSchema(entry, name));
-  return { file, prefix, schema, id, tables, entries, hasSchema };
+  return { file, prefix, schema, encoding, id, tables, entries, hasSchema };
 };
 
 /** Whether the entry creates this schema, or has its privileges. */

@@ -1,8 +1,8 @@
 // Chooses the entries of a backup that belong in the database, has pg_restore turn them into SQL, and has psql run that SQL.
 import { mkdtemp, open, readFile, rm, writeFile } from 'node:fs/promises';
 import { devNull, tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { warn } from '@ordermill/console/cli';
+import { basename, dirname, join } from 'node:path';
+import { CommandFailure, warn } from '@ordermill/console/cli';
 import pg from 'pg';
 import { runClient } from '../client-programs.js';
 import { query, withClient } from '../shop-databases.js';
@@ -34,7 +34,11 @@ export const loadIntoEmpty = async (target: Target, load: Load): Promise<void> =
 };
 
 /** Replaces the contents of the `schemas`. Extensions stay as they are, and so do the rows of their tables. */
-export const loadInPlace = (target: Target, load: InPlace): Promise<void> => {
+export const loadInPlace = async (target: Target, load: InPlace): Promise<void> => {
+  // pg_restore compares the bytes of names, so it would not find this schema, and the script would leave it empty.
+  const schema = load.schemas.find((name) => /\P{ASCII}/u.test(name));
+  if (schema && [load.backup, load.rules].some(({ encoding }) => !['UTF8', 'SQL_ASCII'].includes(encoding)))
+    throw new CommandFailure(`the schema ${schema} can be replaced only from a backup in UTF-8. Restore into an empty database`);
   const entries = load.backup.entries.filter((entry) => !findExtensionTable(entry, load.backup));
   const selection = load.schemas.map((name) => `--schema=${name}`);
   return runScript(target, inPlaceScript, load, selection, entries);
@@ -109,11 +113,13 @@ const runScript = async (
       (entry) => isInPlace && !isPresent(entry) && schemas.some((name) => isSchema(entry, name)),
     );
     const variables = {
-      pre_data: await extractSection('pre-data').then(removeColumnVersions),
+      pre_data: await extractSection('pre-data').then(editSql),
       data: await extractSection('data'),
       post_data: await extractSection('post-data'),
-      rules: await extract('rules', rules, rules.entries, [...selection, '--schema-only']),
-      schema_rules: await extract('schema-rules', rules, ofNewSchemas, []),
+      rules: await extract('rules', rules, rules.entries, [...selection, '--schema-only']).then(editSql),
+      schema_rules: await extract('schema-rules', rules, ofNewSchemas, []).then(editSql),
+      rules_encoding: rules.encoding,
+      marker: basename(folder),
       schemas: formatArray(schemas),
       schemas_in_dump: formatArray(schemas.filter(backup.hasSchema)),
       shop_schema: backup.schema,
@@ -132,13 +138,16 @@ const runScript = async (
   }
 };
 
-/** PostgreSQL 18.7 keeps `pg_attver` among a column's options, and refuses to set it. An earlier pg_dump writes it out all the same. */
-const removeColumnVersions = async (file: string): Promise<string> => {
+/** Marks the start of each entry with the folder's random name. Quoted text, such as a function's body, stays as it is. */
+const editSql = async (file: string): Promise<string> => {
+  const edit = (part: string): string =>
+    // PostgreSQL 18.7 keeps `pg_attver` among a column's options, and refuses to set it. An earlier pg_dump writes it out all the same.
+    part.startsWith('ALTER ')
+      ? part.replace(/^.*\(pg_attver=\d+\);|pg_attver=\d+, |, pg_attver=\d+/, '')
+      : part.replace(/^-- (?=Name: |PostgreSQL database dump complete)/, `-- ${basename(dirname(file))} `);
+  const parts = /^--.*|^ALTER .* SET \(.*\);$|'[^']*'|"[^"]*"|(\$\w*\$)[^]*?\1/gm;
   // Latin-1 keeps the bytes of any encoding.
-  const text = (await readFile(file, 'latin1'))
-    .replaceAll(/^ALTER .* SET \(pg_attver=\d+\);$/gm, '')
-    .replaceAll(/^ALTER .* SET \(.*\);$/gm, (statement) => statement.replace(/pg_attver=\d+, |, pg_attver=\d+/, ''));
-  await writeFile(file, text, 'latin1');
+  await writeFile(file, (await readFile(file, 'latin1')).replaceAll(parts, edit), 'latin1');
   return file;
 };
 

@@ -74,17 +74,18 @@ where name not in (select nspname from pg_namespace) \gexec`;
 /**
  * A function that an index, a check or a materialized view calls may rely on the shop's search_path. PostgreSQL 17 and later ignore the
  * session's search_path while they build an index or fill a view, so the functions get it as a setting of their own until the load ends.
+ * Unless the path names pg_temp, it comes first, and this script's views would hide the shop's tables of the same names.
  */
 const loadDump = String.raw`
-select set_config('search_path', format('%I, %s', :'shop_schema', :'search_path_of_role'), false);
+select set_config('search_path', format('%I, %s, pg_temp', :'shop_schema', :'search_path_of_role'), false);
 \include :pre_data
-create temp table pinned as select name from created join pg_proc on (tableoid, oid) = (classid, objid)
+create temp table pinned as select name from pg_temp.created join pg_proc on (tableoid, oid) = (classid, objid)
 where prokind = 'f' and not is_part and not exists (select from unnest(proconfig) setting where starts_with(setting, 'search_path='));
-select format('alter function %s set search_path from current', name) from pinned \gexec
+select format('alter function %s set search_path from current', name) from pg_temp.pinned \gexec
 \include :data
 \include :post_data
-select format('alter function %s reset search_path', name) from pinned \gexec
 set search_path = '';
+select format('alter function %s reset search_path', name) from pinned \gexec
 comment on table eventing.shared_shop is :'shop_id';`;
 
 /** Each object gets its present owner, if this role can act as that owner. An object that only the backup has goes to the shop's role. */
@@ -123,25 +124,27 @@ from created join (values ('pg_class', 'table', false), ('pg_proc', 'routine', t
   aclexplode(coalesce(pg_temp.read_column(catalog::regclass, objid, 'acl')::aclitem[], case when is_public then acldefault('f', owner) end))
 where not is_part or kind = 'sequence' group by target, is_public, name, owner \gexec`;
 
-/** A role may have been shut out of a schema that the new database already has. The rules assume that PUBLIC may use the schema public. */
+/** A role may have been shut out of a schema that the new database has. The rules assume PostgreSQL's own grants to PUBLIC on the schema public. */
 const resetExistingSchemas = String.raw`
-select format('revoke all on schema %I from %s cascade', nspname, coalesce(nullif(grantee, 0)::regrole::text, 'public'))
+select format('revoke %s on schema %I from %s cascade', privilege_type, nspname, coalesce(nullif(grantee, 0)::regrole::text, 'public'))
 from pg_namespace, aclexplode(nspacl)
 where oid in (select refobjid from pg_depend join created using (classid, objid) where refclassid = 'pg_namespace'::regclass)
-  and pg_has_role(nspowner, 'usage') and grantee <> nspowner and (nspname, grantee) <> ('public', 0) \gexec`;
+  and pg_has_role(nspowner, 'usage') and grantee <> nspowner and not ((nspname, grantee) = ('public', 0)
+    and (privilege_type = 'USAGE' or current_setting('server_version_num')::int < 150000)) \gexec`;
 
 const resetRowSecurity = String.raw`
 select format('alter table %s disable row level security, no force row level security', name)
 from contents join pg_class on oid = objid and classid = tableoid where relrowsecurity or relforcerowsecurity \gexec`;
 
-/** Splits a dump into its entries, each of which starts with a comment that gives its type. Forced row-level security is part of the table's entry. */
+/** Splits a dump into its entries, each of which starts with a marked comment that gives its type. Forced row-level security is part of the table's entry. */
 const readRules = (types: string): string => String.raw`
+set client_encoding = :'rules_encoding';
 \set entries ${"`cat :'schema_rules' :'rules'`"}
 create temp table rules as
 select position, entry[1] as type, :'is_trial'::boolean as is_trial, :'is_in_place'::boolean as is_in_place,
   case entry[1] when 'TABLE' then substring(entry[2] from '\n(ALTER TABLE ONLY (?:[^";]|"[^"]*")* FORCE ROW LEVEL SECURITY;)\n')
     when 'COMMENT' then substring(entry[2] from '^COMMENT ON POLICY .*') else entry[2] end as statement
-from regexp_split_to_table(:'entries', '\n--\n(?=-- Name: |-- PostgreSQL database dump complete)') with ordinality e (text, position),
+from regexp_split_to_table(:'entries', '\n--\n-- ' || :'marker') with ordinality e (text, position),
   regexp_match(text, '^[^\n]*; Type: (${types}); Schema: [^\n]*\n--\n\n(.*)') entry
 where entry is not null;`;
 
@@ -178,7 +181,7 @@ select string_agg(line, E'\n') as skipped from (
 \if :{?skipped} \warn :skipped \endif`;
 
 const prepare = [
-  String.raw`select current_setting('search_path') as search_path_of_role \gset`,
+  String.raw`set client_encoding = 'UTF8'; select current_setting('search_path') as search_path_of_role \gset`,
   `set statement_timeout = 0; set jit = off; set client_min_messages = warning; set search_path = '';`,
   defineReadColumn,
   defineIdentify,
