@@ -3,8 +3,8 @@ import type { Client } from '@ordermill/service-kit/internal';
 import ipaddr from 'ipaddr.js';
 
 /**
- * Who has sent a request. Behind `hops` trusted proxies, the outermost of them reports it. With `isHttpsOnly`, X-Forwarded-Proto is
- * ignored, because a proxy that does not set this header passes on the client's.
+ * Who has sent a request. `hops` is the number of trusted proxies, of which the outermost reports the client. With `isHttpsOnly`,
+ * X-Forwarded-Proto is ignored, because a proxy that does not set this header forwards whatever the client has sent.
  */
 export const findClient = ({ socket, headers }: IncomingMessage, hops: number, isHttpsOnly: boolean): Client => {
   const readReport = (name: string): string | undefined =>

@@ -28,7 +28,7 @@ export const inventory = defineTypeOrmService({
 
   adapters: (get, eventing) => {
     const reservations = get(Reservations);
-    // The consumer is ordered, so it handles one event of an order at a time. An event that is sent again still arrives late.
+    // The consumer is ordered, so it handles one event of an order at a time. A resent event can still arrive after newer ones.
     eventing
       .consumer('orders', { ordered: true })
       .on('order.created', ({ subject, data }) => reservations.reserve(subject, data.items))

@@ -12,7 +12,7 @@ import {
   webhookQueue,
 } from '@ordermill/service-kit/internal';
 
-/** Returns the added services that have `personalData`, and the names of those that cannot be reached, also if the shop does not list them. */
+/** Returns the added services that have `personalData`, and the names of those whose tables are left out, including removed services. */
 export const findAddedServices = async (databases: readonly ServiceDatabase[]) => {
   const builtIn = new Set<string>([...serviceNames, webhookQueue.service]);
   const added = databases.filter(({ service }) => !builtIn.has(service));

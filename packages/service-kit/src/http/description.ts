@@ -91,7 +91,7 @@ const describeService = ({ service, routers, storesResponses, events = {}, handl
     // A recursive or named schema refers to its own root, which must have a place in the whole document.
     const name = `${service}.${Object.keys(schemas).length + 1}`;
     const root = (schemas[name] = JSON.parse(text.replaceAll('"$ref":"#', `"$ref":"#/components/schemas/${name}`)) as JsonSchema);
-    // The documents list the fields of a schema, but a named one is only a reference to its definition.
+    // A named schema is only a $ref. This returns its definition, so that the documents can list its fields.
     const definitions = root['definitions'] as Record<string, JsonSchema> | undefined;
     return definitions?.[root.$ref?.split('/').at(-1) ?? ''] ?? root;
   };

@@ -23,7 +23,7 @@ export const withListedArguments = (
   return Object.defineProperties(standIn, { name: { value: type.name }, length: { value: length } });
 };
 
-/** Returns a subclass of `root` with the metadata of `type` and its base classes, but without parameters that would need decorators. */
+/** Returns a subclass of `root` with the metadata of `type` and its base classes. It declares no parameters, so Inversify demands no decorators. */
 const copyDecorators = (type: Newable, root: Newable<object>, hasList: boolean): Newable<object> => {
   if (type === Function.prototype) return root;
   const base = class extends copyDecorators(Object.getPrototypeOf(type) as Newable, root, hasList) {};

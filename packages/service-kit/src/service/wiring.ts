@@ -8,13 +8,13 @@ import { withListedArguments } from './listed-arguments.js';
 /** Stands for an instance: its class, or the abstract class of a port. */
 export type Token<Instance> = abstract new (...parameters: never[]) => Instance;
 
-/** The compiler can check only a class. */
+/** Only classes are type-checked, not strings or symbols. */
 type Identifier<Instance> = Token<Instance> | string | symbol;
 
 /** Either one identifier for each parameter, or none if the parameters have decorators. */
 type Listed<Parameters extends readonly unknown[]> = { [Index in keyof Parameters]: Identifier<Parameters[Index]> } | [];
 
-/** Binds the classes of a service. `use`, `provide` and `value` take one line each, and replace an earlier binding. */
+/** Binds the classes of a service. `use`, `provide` and `value` replace an earlier binding. */
 export interface Wiring {
   /** Lets Inversify create `type` once, with the instances of `tokens` as its arguments. Its decorators work too, also inherited ones. */
   readonly use: <Parameters extends unknown[]>(
@@ -41,7 +41,7 @@ export abstract class ReplacedBindings {
   abstract has(token: Token<unknown>): boolean;
 }
 
-/** Returns what a constructor gets in place of the instance of a replaced binding. `get` still returns the instance itself. */
+/** Wraps an extension's adapter before a constructor gets it, for example to give its calls a deadline. `get` returns the adapter itself. */
 type Guard = (token: unknown, instance: unknown) => unknown;
 
 /** The Inversify container of one service. Call `wire`, then `start`, and finally `stop`. */

@@ -1,4 +1,4 @@
-// The operations service has the database of every service, but not its address. So it stores a request there, and waits for the answer.
+// The operations service can connect to each service's database, but does not know the service's URL. So it sends its requests through the database.
 import type { Database } from '@ordermill/eventing/event-sourcing';
 import { messageOf, pausedFor, withDeadline } from '@ordermill/eventing/internal';
 import type { Background } from '../service/module.js';
