@@ -128,14 +128,14 @@ const listSchemasToReplace = async ({ url, terminal, schema: named = [] }: Resto
   const recorded = await query<{ name: string }>(url, `select name from eventing.name_owners where kind = 'table'`);
   const tables = [...backup.tables, ...recorded.map(({ name }) => name)];
   const ofServices = new Set(tables.flatMap((table) => [...table.matchAll(/\./g)].map(({ index }) => table.slice(0, index))));
-  // An entity may also map a table of the host.
+  // An entity may also map a table of the hosting provider.
   for (const name of await listSchemasOfOthers(url, backup))
     if (ofServices.delete(name) && !named.includes(name))
       warn(terminal, `leaving the schema ${name} as it is, because it belongs to another role`);
   return [...new Set(['eventing', backup.schema, ...[...ofServices].filter(exists), ...named])];
 };
 
-/** The schemas that another role owns and uses, and in which the shop's role has no table. A host puts these into each database. */
+/** The schemas that another role owns and uses, and in which the shop's role has no table. Hosting providers create these. */
 const listSchemasOfOthers = async (url: string, { schema }: Backup): Promise<string[]> => {
   const rows = await query<{ name: string }>(
     url,
@@ -160,8 +160,8 @@ const readShop = async (url: string): Promise<Shop | undefined> => {
 };
 
 /**
- * An instance that hangs writes no heartbeats, so any session of the shop's role counts. A session of another role counts only beside a
- * recent heartbeat, which alone proves nothing, because it may have come back with a backup.
+ * An instance that hangs writes no heartbeats, so any session of the shop's role counts. Another role's session counts only if there is
+ * also a recent heartbeat. A heartbeat alone is not enough, because it may have been restored from a backup.
  */
 const refuseRunningShop = async (url: string, attempt = 1): Promise<void> => {
   const sessions = await query<{ pid: number }>(
