@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
 import type { ConnectionOptions as TlsOptions } from 'node:tls';
 import type { ChannelModel } from 'amqplib';
-import { pausedFor } from '../../core/background.js';
+import { pausedFor, withDeadline } from '../../core/background.js';
 import { encodeEvent } from '../../core/codec.js';
 import type { CloudEvent } from '../../core/event.js';
 import {
@@ -50,6 +50,7 @@ export interface RabbitMqOptions {
 
 /** How long a missing write permission is reported as a problem. The relay retries within this time. */
 const forbiddenMs = 15_000;
+const firstAttemptMs = 3_000;
 
 /**
  * The bus on RabbitMQ. It reconnects in the background until it is closed. An outage of the broker delays events but loses none. Publishing and
@@ -167,6 +168,8 @@ export class RabbitMqEventBus extends EventBus {
     const { service } = subscription;
     this.declaration.addSubscription(subscription);
     const { publishing, declaration, publisher, onError } = this;
+    // Such a bus has only just begun to connect. Without this wait, a service would count as started before its queue is bound.
+    if (this.options.connectAfter) await withDeadline(publishing.attempted, firstAttemptMs, () => undefined);
     const session = publishing.current;
     if (session) {
       await declaration.declareService(session.model, service).catch(onError);

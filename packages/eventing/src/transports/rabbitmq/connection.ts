@@ -31,6 +31,8 @@ export class Connection {
   private readonly closing = new AbortController();
   private readonly closed = once(this.closing.signal, 'abort');
   private readonly events = new EventEmitter().setMaxListeners(0);
+  /** Resolves when the first attempt to connect has ended. */
+  readonly attempted = Promise.race([once(this.events, 'open'), once(this.events, 'failed'), this.closed]);
   private readonly running: Promise<void>;
   private session: Session | undefined;
   private socket: AbortController | undefined;
@@ -46,6 +48,7 @@ export class Connection {
     this.attempts = Math.floor(Math.random() * options.urls.length);
     const onError = (error: unknown): void => {
       this.lastError = error;
+      this.events.emit('failed');
       options.onError(error);
     };
     this.running = keepRunning(() => this.run(), { signal: this.closing.signal, onError });
