@@ -20,6 +20,8 @@ const exempt: Readonly<Record<string, string>> = {
   dead_letters: 'They block the erasure.',
   refused_subjects: 'They block the erasure.',
   timer_requests: 'Its rows never outlive their transaction.',
+  personal_data_requests: 'The sender deletes its request. If the sender crashes, the service deletes it after a minute.',
+  'personal_data.coverage': 'A status.',
   'answers.headers': 'The guide tells extensions to keep personal data out of them.',
   'job_results.state': 'A status.',
   'sagas.history': 'Only steps, times, and the types and ids of events.',

@@ -14,8 +14,8 @@ import { withDevelopmentTokens } from '../../src/standalone.js';
 import { oidcSettings } from './support/oidc-settings.js';
 import { theShop } from './support/shop.js';
 
-// The documents themselves, and the page that shows them.
-const isOfDocuments = (route: string): boolean => /^GET \/(?:docs|openapi\.json|asyncapi\.json)(?:\/|$)/.test(route);
+// The documents themselves, the page that shows them, and a service's part of them, which only the gateway asks for.
+const isOfDocuments = (route: string): boolean => /^GET \/(?:docs|description|openapi\.json|asyncapi\.json)(?:\/|$)/.test(route);
 
 describe('The routes of the system', () => {
   /** Creates all services, the operations API and the gateway, as the standalone does. */

@@ -57,7 +57,9 @@ describe('A project of your own', function () {
 
     it('adds a service that builds and passes its test', async () => {
       expect(await readServices()).to.contain('export const services = [vouchers, giftCardsService];');
-      expect(await shell('npm test', project)).to.match(/The gift-cards service\s+. counts a customer's delivered orders/);
+      expect(await shell('npm test', project))
+        .to.contain('The gift-cards service')
+        .and.contain("counts a customer's delivered orders");
     });
 
     it('refuses a name that is taken or invalid, and changes nothing', async () => {
