@@ -67,7 +67,7 @@ export const mount = <Operations extends Readonly<Record<string, Operation>>>(
 
 const mounted = new WeakMap<object, { readonly name: string; readonly operation: Operation }>();
 
-/** The operations that a router serves, also those of the routers that it uses, with the paths that it serves them at. */
+/** Lists the operations of a router and of its nested routers, with their full paths. */
 export const listOperations = (router: Router<PrincipalState> | undefined): readonly (readonly [name: string, Operation])[] =>
   (router?.stack ?? []).flatMap((layer) => {
     const found = mounted.get(layer.stack.at(-1) ?? layer);

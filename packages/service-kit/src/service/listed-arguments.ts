@@ -1,5 +1,5 @@
 // Inversify takes a constructor's arguments only from decorators, and one class can be bound with other arguments in each service. So `use` and
-// `provide` bind a stand-in, which has the class's decorators and the listed arguments, and whose constructor returns an instance of the class.
+// `provide` bind a substitute class with the original's decorators and the listed arguments. Its constructor returns an instance of the original.
 import 'reflect-metadata';
 import { decorate, inject, injectFromBase, type Newable, type ServiceIdentifier, unmanaged } from 'inversify';
 
@@ -12,15 +12,15 @@ export const withListedArguments = (
   const Root = function (...parameters: unknown[]): object {
     return create(parameters);
   } as unknown as Newable<object>;
-  let standIn = copyDecorators(type, Root, listed.length > 0);
+  let substitute = copyDecorators(type, Root, listed.length > 0);
   if (listed.length > 0) {
-    standIn = class extends standIn {};
-    for (const [index, id] of listed.entries()) decorate(inject(id), standIn, index);
-    decorate(injectFromBase(), standIn);
+    substitute = class extends substitute {};
+    for (const [index, id] of listed.entries()) decorate(inject(id), substitute, index);
+    decorate(injectFromBase(), substitute);
   }
   // Inversify refuses a class that has more parameters than decorators. The compiler has checked a list, which may omit optional ones.
   const length = listed.length > 0 ? 0 : type.length;
-  return Object.defineProperties(standIn, { name: { value: type.name }, length: { value: length } });
+  return Object.defineProperties(substitute, { name: { value: type.name }, length: { value: length } });
 };
 
 /** Returns a subclass of `root` with the metadata of `type` and its base classes. It declares no parameters, so Inversify demands no decorators. */
