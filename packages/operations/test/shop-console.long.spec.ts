@@ -9,7 +9,7 @@ import { expect } from 'chai';
 import pg from 'pg';
 import { expectAllHandled } from '../src/shop/erasure-checks.js';
 import { eraseIn } from '../src/shop/erasure-sql.js';
-import { exportUser } from '../src/shop/user-data.js';
+import { exportUser } from '../src/shop/user-export.js';
 import { openShopConsole, type ShopConsole } from './support.js';
 
 describe('The console with the additions for the shop', () => {

@@ -7,7 +7,8 @@ import { type AppMiddleware, mount } from '@ordermill/service-kit';
 import { measureFailingEvents, measureLosses } from './event-metrics.js';
 import { measurePayments } from './payment-problems.js';
 import { shopApplication, shopNamespace } from './shop.js';
-import { eraseUser, exportUser } from './user-data.js';
+import { eraseUser } from './user-data.js';
+import { exportUser } from './user-export.js';
 
 export interface OperationsOptions extends ConsoleOptions {
   /** Warnings about the settings of the shop, for the overview. */

@@ -2,10 +2,10 @@ import { randomUUID } from 'node:crypto';
 import type { ServiceDatabase, Sources } from '@ordermill/console/internal';
 import { paymentResponse, type ServiceName, type userErasure, voucherResponse } from '@ordermill/contracts';
 import { archiveService } from '@ordermill/contracts/internal';
-import { eraseEvents, exportEvents } from '@ordermill/event-store-core/operations';
+import { eraseEvents } from '@ordermill/event-store-core/operations';
 import { DomainError, isError } from '@ordermill/kernel';
-import { exportOrders, orderData } from '@ordermill/order-core/operations';
-import { eraseTypedReferences, paymentData, withRefundNotes } from '@ordermill/payment-core/operations';
+import { orderData } from '@ordermill/order-core/operations';
+import { eraseTypedReferences, paymentData } from '@ordermill/payment-core/operations';
 import type { PersonalData } from '@ordermill/service-kit/internal';
 import { grantedVouchersSql, voucherData } from '@ordermill/voucher-core/operations';
 import { v5, v7 } from 'uuid';
@@ -24,7 +24,7 @@ import {
 import { eraseIn } from './erasure-sql.js';
 import { expectNoFormerWebhooks } from './former-webhooks.js';
 
-const views = {
+export const views = {
   order: orderData,
   payment: { ...paymentData, response: paymentResponse },
   voucher: { ...voucherData, response: voucherResponse.omit({ userId: true }) },
@@ -38,38 +38,7 @@ const cores: Readonly<Record<string, Pick<PersonalData, 'erase' | 'beforeErase'>
   [archiveService]: { erase: eraseEvents },
 };
 
-/** Everything that the services store about a user. */
-export const exportUser = async (userId: string, databases: readonly ServiceDatabase[]) => {
-  const rowsOf = async (service: Exclude<ViewOwner, 'order'>) => {
-    const { rows: text, response } = views[service];
-    const rows = await databaseOf(databases, service).query<Record<string, unknown>>({ text, values: [userId] });
-    // Empty columns, missing columns and fields within them get the defaults of the API.
-    const valueOf = (field: z.ZodType, stored: unknown): unknown => {
-      const parsed = field.safeParse(stored ?? null);
-      return parsed.success ? parsed.data : (stored ?? undefined);
-    };
-    const fields = Object.entries<z.ZodType>(response.shape);
-    return rows.map((row) => Object.fromEntries(fields.map(([name, field]) => [name, valueOf(field, row[snakeCase(name)])])));
-  };
-  const [ofOrders, ofPayments] = [databaseOf(databases, 'order'), databaseOf(databases, 'payment')];
-  const [{ orders, notes }, payments, vouchers] = await Promise.all([
-    exportOrders(ofOrders, userId),
-    rowsOf('payment').then((rows) => withRefundNotes(ofPayments, rows)),
-    rowsOf('voucher'),
-  ]);
-  const { ids, orderIds } = await readOrders(userId, databases);
-  const events = await exportEvents(databaseOf(databases, archiveService), ids);
-  const ofShop = { userId, orders, notes, payments, vouchers, events };
-  const { answering, uncovered } = await findAddedServices(await withoutMissing(databases));
-  const results = await askServices(answering, { export: { userId, orderIds } });
-  // A service can be named "notes".
-  const ofServices = results.map(
-    ([service, result]) => [Object.hasOwn(ofShop, service) ? `${service}Service` : service, result] as const,
-  );
-  return { ...ofShop, ...Object.fromEntries(ofServices), ...listUncovered(uncovered) };
-};
-
-const listUncovered = (services: string[]) => (services.length > 0 ? { uncoveredServices: services } : {});
+export const listUncovered = (services: string[]) => (services.length > 0 ? { uncoveredServices: services } : {});
 
 /**
  * Erases the personal data in the orders and granted vouchers that the user has now. Throws `erasure_blocked` while a service could write it again. Safe to repeat:
@@ -129,7 +98,7 @@ export const eraseUser = async (
 const missingDatabase = '3D000';
 
 /** Leaves out added services that have not created their database, because they have stored nothing. */
-const withoutMissing = async (databases: readonly ServiceDatabase[]): Promise<readonly ServiceDatabase[]> => {
+export const withoutMissing = async (databases: readonly ServiceDatabase[]): Promise<readonly ServiceDatabase[]> => {
   const check = async (database: ServiceDatabase): Promise<readonly ServiceDatabase[]> => {
     const { service } = database;
     // The queue of webhooks has all events from the start, and the service would send them out later.
@@ -150,14 +119,14 @@ const withoutMissing = async (databases: readonly ServiceDatabase[]): Promise<re
 // About a second for PostgreSQL.
 const ordersAtOnce = 1_000;
 
-const databaseOf = (databases: readonly ServiceDatabase[], service: ServiceName): ServiceDatabase => {
+export const databaseOf = (databases: readonly ServiceDatabase[], service: ServiceName): ServiceDatabase => {
   const found = databases.find((database) => database.service === service);
   if (!found) throw new DomainError('unavailable', 'service_unavailable', `The database of ${service} is not configured.`);
   return found;
 };
 
 /** The ids of the user's orders and granted vouchers, and of the orders that can still change. */
-const readOrders = async (userId: string, databases: readonly ServiceDatabase[]) => {
+export const readOrders = async (userId: string, databases: readonly ServiceDatabase[]) => {
   const read = viewOwners.map(async (service) => {
     const text = views[service].orders;
     return databaseOf(databases, service).query<{ id: string; open: boolean }>({ text, values: [userId] });
@@ -199,5 +168,3 @@ const end = async (archive: ServiceDatabase, userId: string): Promise<void> => {
   const text = 'update eventing.operations set id = $2, event_type = null where id = $1';
   await archive.query({ text, values: [v5(userId, namespace), v7()] });
 };
-
-const snakeCase = (name: string): string => name.replaceAll(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
