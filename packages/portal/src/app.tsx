@@ -4,7 +4,7 @@ import { MutationCache, QueryCache, QueryClient, QueryClientProvider } from '@ta
 import { Component, type ReactNode, StrictMode, Suspense } from 'react';
 import { createRoot } from 'react-dom/client';
 import { BrowserRouter, Navigate, Outlet, Route, Routes, useLocation } from 'react-router';
-import { isSessionEnded, isTransient, NetworkError } from './api/request.js';
+import { isSessionEnded, isTransient, isUnknown, NetworkError } from './api/request.js';
 import { endSession, useSession, useUser } from './api/session.js';
 import { lazyPart } from './components/lazy-part.js';
 import { Message } from './components/message.js';
@@ -91,7 +91,7 @@ class ErrorBoundary extends Component<{ readonly children: ReactNode }, { readon
 const onSuccess = (): void => reportConnection({ isReachable: true });
 
 const onError = (error: Error): void => {
-  reportConnection({ isReachable: !(error instanceof NetworkError) });
+  reportConnection({ isReachable: !((isUnknown(error) ? error.cause : error) instanceof NetworkError) });
   if (isSessionEnded(error)) endSession(queryClient);
 };
 

@@ -1,8 +1,8 @@
 // The calls that send, deliver, cancel and take back the goods of an order. They are for staff.
 import type { LineQuantity, OrderResponse, Page, Shipment } from '@ordermill/contracts';
-import { infiniteQueryOptions, type QueryClient, useMutation, useQueryClient } from '@tanstack/react-query';
-import { orderKey, orderPath, ordersKey, reload } from './orders.js';
-import { ApiProblem, request, useIdempotentPost, withQuery } from './request.js';
+import { infiniteQueryOptions, type QueryClient } from '@tanstack/react-query';
+import { orderKey, orderPath, ordersKey, useChangeOrder } from './orders.js';
+import { ApiProblem, request, withQuery } from './request.js';
 
 /** Partly sent orders that are not on hold, oldest first. */
 export const partlySentQuery = infiniteQueryOptions({
@@ -31,11 +31,19 @@ const explainingChange =
  * Sends all pieces that are left. A whole order goes through `send`, which also works with a timer. Does not
  * reload the lists, because many orders may follow.
  */
-export const sendRest = async (client: QueryClient, order: OrderResponse, shipment: Partial<Shipment>): Promise<void> => {
+export const sendRest = async (
+  client: QueryClient,
+  order: OrderResponse,
+  idempotencyKey: string,
+  shipment: Partial<Shipment> = {},
+): Promise<void> => {
   const path = `${orderPath(order.id)}/${order.fulfilment === 'partial' ? 'parcels' : 'send'}`;
-  const sent = await request<OrderResponse>(path, { method: 'POST', body: shipment, ifVersion: order.version }).catch(
-    explainingChange('The order has just changed. Check it, and try again.'),
-  );
+  const sent = await request<OrderResponse>(path, {
+    method: 'POST',
+    body: shipment,
+    idempotencyKey,
+    ifVersion: order.version,
+  }).catch(explainingChange('The order has just changed. Check it, and try again.'));
   client.setQueryData(orderKey(order.id), sent);
 };
 
@@ -47,17 +55,13 @@ export const deliverSent = async (client: QueryClient, { id, fulfilment, parcels
     client.setQueryData(orderKey(id), await request<OrderResponse>(`${orderPath(id)}/${step}`, { method: 'POST' }));
 };
 
-/** A step of a form. It happens once even if its answer is lost, and it does not act on an order that the user has not seen. */
-const useStep = <Body>({ id, version: ifVersion }: Seen, step: string) => {
-  const client = useQueryClient();
-  const post = useIdempotentPost<Body, OrderResponse>(`${orderPath(id)}/${step}`, { ifVersion });
-  const explain = explainingChange('The order has changed since you opened this form. Close it, check the order, and try again.');
-  return useMutation({
-    mutationFn: (body: Body) => post(body).catch(explain),
-    onSuccess: (order) => client.setQueryData(orderKey(id), order),
-    onSettled: () => reload(client, id),
-  });
-};
+/** A step of a form. It does not act on an order that the user has not seen. */
+const useStep = <Body>({ id, version: ifVersion }: Seen, step: string) =>
+  useChangeOrder(id, (body: Body, idempotencyKey) =>
+    request<OrderResponse>(`${orderPath(id)}/${step}`, { method: 'POST', body, idempotencyKey, ifVersion }).catch(
+      explainingChange('The order has changed since you opened this form. Close it, check the order, and try again.'),
+    ),
+  );
 
 interface Pieces {
   readonly lines: readonly LineQuantity[];

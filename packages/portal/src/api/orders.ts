@@ -8,8 +8,8 @@ import type {
   VoucherResponse,
   VoucherStatus,
 } from '@ordermill/contracts';
-import { type QueryClient, queryOptions, useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
-import { isNotFound, queryOf, request, useIdempotentPost, withQuery } from './request.js';
+import { type QueryClient, queryOptions, useQuery, useQueryClient } from '@tanstack/react-query';
+import { isNotFound, postTo, queryOf, request, useAction, withQuery } from './request.js';
 import { useUser } from './session.js';
 
 export interface OrderFilter {
@@ -69,8 +69,7 @@ export const redeemableQuery = queryOf<Page<VoucherResponse>>(
 
 export const usePlaceOrder = () => {
   const client = useQueryClient();
-  return useMutation({
-    mutationFn: useIdempotentPost<OrderDraft, OrderResponse>('/api/orders'),
+  return useAction(postTo<OrderDraft, OrderResponse>('/api/orders'), {
     onSuccess: (order) => {
       client.setQueryData(orderKey(order.id), order);
       // A repeated request gets its first answer, and the order may have changed since.
@@ -85,13 +84,11 @@ export const reload = (client: QueryClient, id: string): void => {
   void client.invalidateQueries({ queryKey: ordersKey });
 };
 
-export const useChangeOrder = <Body = void>(id: string, method: 'POST' | 'DELETE', action = '') => {
+/** An action whose answer is the changed order. */
+export const useChangeOrder = <Body = void>(id: string, send: (body: Body, idempotencyKey: string) => Promise<OrderResponse>) => {
   const client = useQueryClient();
-  return useMutation({
-    mutationFn: (body: Body) => request<OrderResponse>(`${orderPath(id)}${action}`, { method, body }),
-    onSuccess: (order) => client.setQueryData(orderKey(id), order),
-    onSettled: () => reload(client, id),
-  });
+  return useAction(send, { onSuccess: (order) => client.setQueryData(orderKey(id), order), onSettled: () => reload(client, id) });
 };
 
-export const useCancelOrder = (id: string) => useChangeOrder(id, 'DELETE');
+/** It needs no idempotency key, because cancelling a cancelled order changes nothing. */
+export const useCancelOrder = (id: string) => useChangeOrder(id, () => request(orderPath(id), { method: 'DELETE' }));

@@ -1,15 +1,14 @@
 import type { CheckoutResponse, PaymentProviderList, PaymentResponse } from '@ordermill/contracts';
-import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
+import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { type CardDetails, reload } from './orders.js';
-import { isNotFound, queryOf, useIdempotentPost } from './request.js';
+import { isNotFound, postTo, queryOf, useAction } from './request.js';
 
 export const paymentPath = (...segments: readonly string[]): string =>
   `/api/payments/${segments.map(encodeURIComponent).join('/')}`;
 
 export const usePaymentAction = <Body, Answer>(orderId: string, path: string) => {
   const client = useQueryClient();
-  return useMutation({
-    mutationFn: useIdempotentPost<Body, Answer>(path),
+  return useAction(postTo<Body, Answer>(path), {
     // The payment of a new order can be late.
     retry: (count, error) => isNotFound(error) && error.code === 'payment_not_found' && count < 4,
     // The cache would otherwise keep the request, including the card number.

@@ -1,5 +1,5 @@
 import type { Problem } from '@ordermill/contracts';
-import { queryOptions } from '@tanstack/react-query';
+import { queryOptions, useMutation, type UseMutationOptions } from '@tanstack/react-query';
 import { useState } from 'react';
 
 /** The server refused the request. */
@@ -23,10 +23,21 @@ export class NetworkError extends Error {
   override readonly name = 'NetworkError';
 }
 
+/** A change got no definite answer, so it may have happened or not. The message says why the answer is missing. */
+export class UnknownOutcome extends Error {
+  override readonly name = 'UnknownOutcome';
+
+  constructor(override readonly cause: Error) {
+    super(cause.message);
+  }
+}
+
+export const isUnknown = (error: unknown): error is UnknownOutcome => error instanceof UnknownOutcome;
+
 const transient = new Set([408, 425, 429]);
 
 /** Whether the same request may succeed later. */
-export const isTransient = (error: unknown): boolean =>
+export const isTransient = (error: unknown): error is Error =>
   error instanceof NetworkError || (error instanceof ApiProblem && (error.status >= 500 || transient.has(error.status)));
 
 export const isNotFound = (error: unknown): error is ApiProblem => error instanceof ApiProblem && error.status === 404;
@@ -42,22 +53,31 @@ interface RequestOptions {
   readonly signal?: AbortSignal;
 }
 
-/** Calls the gateway. Rejects with ApiProblem if it refuses, and with NetworkError if it does not answer. */
+/**
+ * Calls the gateway. Rejects with ApiProblem if it refuses. Without an answer, a read rejects with NetworkError, and a change with
+ * UnknownOutcome.
+ */
 export const request = async <Body>(path: string, options: RequestOptions = {}): Promise<Body> => {
-  const { method = 'GET', body, signal } = options;
-  const init = {
-    method,
-    headers: headersOf(options),
-    ...(body === undefined ? {} : { body: JSON.stringify(body) }),
-    ...(signal ? { signal } : {}),
-  };
-  const response = await fetch(path, init).catch((cause: unknown) => {
+  const { method = 'GET', body, signal = null } = options;
+  const init = { method, headers: headersOf(options), body: body === undefined ? null : JSON.stringify(body), signal };
+  try {
+    const response = await fetch(path, init);
+    if (!response.ok) throw await problemIn(response);
+    return (response.status === 204 ? undefined : await response.json()) as Body;
+  } catch (cause) {
     if (signal?.aborted) throw cause;
-    throw new NetworkError('Ordermill cannot be reached. Check your connection.', { cause });
-  });
-  if (!response.ok) throw await problemIn(response);
-  return (response.status === 204 ? undefined : await response.json()) as Body;
+    const error = cause instanceof ApiProblem ? cause : new NetworkError(unreachable, { cause });
+    throw method !== 'GET' && mayHaveActed(error) ? new UnknownOutcome(error) : error;
+  }
 };
+
+const unreachable = 'Ordermill cannot be reached. Check your connection.';
+
+const refusedBeforeActing = new Set(['starting', 'concurrent_update', 'identity_provider_unavailable']);
+
+/** A status above 500 says that the answer was lost further on: between a proxy, a service, its database or a payment gateway. */
+const mayHaveActed = (error: Error): boolean =>
+  !(error instanceof ApiProblem) || (error.status > 500 && !refusedBeforeActing.has(error.code));
 
 const headersOf = ({ body, idempotencyKey, ifVersion }: RequestOptions): Record<string, string> => ({
   Accept: 'application/json',
@@ -84,36 +104,46 @@ export const withQuery = (path: string, parameters: Readonly<Record<string, stri
   return given.length === 0 ? path : `${path}?${new URLSearchParams(given).toString()}`;
 };
 
-type Post<Body, Answer> = (body: Body) => Promise<Answer>;
+type Send<Body, Answer> = (body: Body, idempotencyKey: string) => Promise<Answer>;
 
-/** Returns a function that posts a body, and that the user can repeat after a lost answer without repeating its effect. */
-export const useIdempotentPost = <Body, Answer>(
-  path: string,
-  options?: Pick<RequestOptions, 'ifVersion'>,
-): Post<Body, Answer> => {
-  const [action] = useState(() => new IdempotentAction());
-  return (body) =>
-    action.run(body, (idempotencyKey) => request<Answer>(path, { ...options, method: 'POST', body, idempotencyKey }));
-};
+export const postTo =
+  <Body, Answer>(path: string): Send<Body, Answer> =>
+  (body, idempotencyKey) =>
+    request(path, { method: 'POST', body, idempotencyKey });
 
 /**
- * Sends one action of a user at most once. The idempotency key stays the same while the outcome is unknown, so a retry cannot repeat the
- * action. After a definite answer, or with another body, the next call is a new action with a new key.
+ * A mutation that happens at most once. After a lost answer, its error stays an UnknownOutcome, even through `reset`, until `mutate` has
+ * repeated the same request and got a definite answer. Show `NoAnswer` in place of the input meanwhile, as `Confirm` does.
  */
-export class IdempotentAction {
-  #body: string | undefined;
-  #key = '';
+export const useAction = <Body, Answer>(
+  send: Send<Body, Answer>,
+  options: Omit<UseMutationOptions<Answer, Error, Body>, 'mutationFn'>,
+) => {
+  const [action] = useState(() => new IdempotentAction<Answer>());
+  const mutation = useMutation({ ...options, mutationFn: (body: Body) => action.run((key) => send(body, key)) });
+  const reset = (): void => {
+    // A reset in flight would hide the outcome too.
+    if (!action.unanswered && !mutation.isPending) mutation.reset();
+  };
+  return { ...mutation, error: action.unanswered?.error ?? mutation.error, reset };
+};
 
-  async run<Answer>(body: unknown, send: (idempotencyKey: string) => Promise<Answer>): Promise<Answer> {
-    const text = JSON.stringify(body);
-    if (this.#body !== text) this.#key = crypto.getRandomValues(new Uint32Array(4)).join('-');
-    this.#body = text;
+type Attempt<Answer> = (idempotencyKey: string) => Promise<Answer>;
+
+/** While the outcome of a request is unknown, `run` repeats that request with its key, instead of sending a new one. */
+export class IdempotentAction<Answer> {
+  unanswered: { readonly attempt: Attempt<Answer>; readonly key: string; readonly error: UnknownOutcome } | undefined;
+
+  async run(next: Attempt<Answer>): Promise<Answer> {
+    const { attempt, key } = this.unanswered ?? { attempt: next, key: crypto.getRandomValues(new Uint32Array(4)).join('-') };
     try {
-      const answer = await send(this.#key);
-      this.#body = undefined;
+      const answer = await attempt(key);
+      this.unanswered = undefined;
       return answer;
-    } catch (error) {
-      if (error instanceof ApiProblem && !isTransient(error)) this.#body = undefined;
+    } catch (cause) {
+      // A repetition that is turned away, for example by a rate limit, says nothing about the first request.
+      const error = this.unanswered && isTransient(cause) ? new UnknownOutcome(cause) : cause;
+      this.unanswered = isUnknown(error) ? { attempt, key, error } : undefined;
       throw error;
     }
   }

@@ -1,7 +1,7 @@
 import type { SessionResponse } from '@ordermill/contracts';
 import { type QueryClient, queryOptions, useMutation, useQueryClient, useSuspenseQuery } from '@tanstack/react-query';
 import { toast } from '../components/toasts.js';
-import { queryOf, request } from './request.js';
+import { isUnknown, queryOf, request } from './request.js';
 
 export const sessionKey = ['session'] as const;
 
@@ -50,7 +50,7 @@ export const useSignOut = () => {
       if (answer) return window.location.assign(answer.redirect);
       endSession(client);
     },
-    onError: ({ message }) => toast(`You are still signed in. ${message}`),
+    onError: (error) => toast(`You ${isUnknown(error) ? 'may still be' : 'are still'} signed in. ${error.message}`),
   });
 };
 

@@ -11,10 +11,10 @@ import type {
   VoucherResponse,
   VoucherTotal,
 } from '@ordermill/contracts';
-import { keepPreviousData, queryOptions, useMutation, useQueryClient } from '@tanstack/react-query';
+import { keepPreviousData, queryOptions, useQueryClient } from '@tanstack/react-query';
 import { orderPath, ordersKey, reload, useChangeOrder, vouchersKey } from './orders.js';
 import { paymentPath, usePaymentAction } from './payments.js';
-import { queryOf, request, useIdempotentPost, withQuery } from './request.js';
+import { postTo, queryOf, request, useAction, withQuery } from './request.js';
 
 type Parameters = Readonly<Record<string, string | undefined>>;
 
@@ -66,8 +66,7 @@ const expectEntriesWith = <Body extends { readonly data: readonly object[] }>(fi
 
 const useVoucherAction = <Body>(path: string) => {
   const client = useQueryClient();
-  return useMutation({
-    mutationFn: useIdempotentPost<Body, GrantedVoucherResponse>(path),
+  return useAction(postTo<Body, GrantedVoucherResponse>(path), {
     onSettled: () => {
       const keys = [[...ordersKey, '/api/vouchers/all'], [...ordersKey, '/api/vouchers'], vouchersKey];
       return Promise.all(keys.map((queryKey) => client.invalidateQueries({ queryKey })));
@@ -84,15 +83,11 @@ export const searchOrders = async (search: string): Promise<readonly OrderRespon
 
 /** Without `parcel`, it delivers the whole order. */
 export const useDeliverOrder = (id: string, parcel?: number) =>
-  useChangeOrder(id, 'POST', parcel === undefined ? '/deliver' : `/parcels/${parcel}/deliver`);
+  useChangeOrder(id, postTo(`${orderPath(id)}${parcel === undefined ? '' : `/parcels/${parcel}`}/deliver`));
 
-/** A step that must not happen twice if its answer is lost. */
 const useOrderAction = <Body, Answer = OrderResponse>(id: string, step: string) => {
   const client = useQueryClient();
-  return useMutation({
-    mutationFn: useIdempotentPost<Body, Answer>(`${orderPath(id)}/${step}`),
-    onSettled: () => reload(client, id),
-  });
+  return useAction(postTo<Body, Answer>(`${orderPath(id)}/${step}`), { onSettled: () => reload(client, id) });
 };
 
 export const useHoldOrder = (id: string) => useOrderAction<{ readonly note?: string }>(id, 'hold');
@@ -121,15 +116,15 @@ interface Surplus {
  * usually writes the same reference twice, so the admin must be told.
  */
 export const useRecordSurplus = (seen: PaymentResponse) => {
-  const recording = usePaymentAction<Surplus, PaymentResponse>(seen.orderId, paymentPath(seen.orderId, 'surplus'));
+  const client = useQueryClient();
+  const post = postTo<Surplus, PaymentResponse>(paymentPath(seen.orderId, 'surplus'));
   const isNew = ({ id, surplus }: Refund): boolean => Boolean(surplus) && !seen.refunds.some((known) => known.id === id);
-  return useMutation({
-    mutationFn: async (surplus: Surplus): Promise<PaymentResponse> => {
-      const payment = await recording.mutateAsync(surplus);
-      if (payment.refunds.some(isNew)) return payment;
-      throw new Error('This transfer is recorded already. If it is another one, add its date to the reference.');
-    },
-  });
+  const record = async (surplus: Surplus, idempotencyKey: string): Promise<PaymentResponse> => {
+    const payment = await post(surplus, idempotencyKey);
+    if (payment.refunds.some(isNew)) return payment;
+    throw new Error('This transfer is recorded already. If it is another one, add its date to the reference.');
+  };
+  return useAction(record, { onSettled: () => reload(client, seen.orderId) });
 };
 
 export const useWithdrawSurplus = (orderId: string, refundId: string) =>

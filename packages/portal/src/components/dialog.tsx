@@ -1,5 +1,6 @@
 import { Alert, Button, Group, Modal, type ModalProps, Skeleton, Stack } from '@mantine/core';
 import { type ReactNode, type Ref, type RefObject, Suspense, useEffect, useRef } from 'react';
+import { isUnknown } from '../api/request.js';
 import { useFocusReturn } from './focus-return.js';
 import { useIsNarrow } from './page.js';
 import { useSteadyRows } from './steady-rows.js';
@@ -90,34 +91,39 @@ interface ConfirmProps {
   readonly onClose: () => void;
 }
 
-/** The content of a dialog that asks before an action. */
-export const Confirm = ({
-  children,
-  act,
-  leave = 'Cancel',
-  failed,
-  isHarmful = false,
-  isPossible = true,
-  action: { isPending, error },
-  onAct,
-  onClose,
-}: ConfirmProps) => (
-  <Stack>
-    <div>{children}</div>
-    {error && (
-      <Alert color="red" title={failed} role="alert">
-        {error.message}
-      </Alert>
-    )}
-    <Group justify="flex-end" gap="sm">
-      <Button variant="default" onClick={onClose} data-autofocus>
-        {leave}
-      </Button>
-      <Button {...(isHarmful ? { color: 'red' } : {})} disabled={!isPossible} loading={isPending} onClick={onAct}>
-        {act}
-      </Button>
-    </Group>
-  </Stack>
+/** The content of a dialog that asks before an action. After a lost answer, `onAct` must repeat the action safely, as `useAction` does. */
+export const Confirm = (props: ConfirmProps) => {
+  const { children, act, leave = 'Cancel', failed, isHarmful = false, isPossible = true, action, onAct, onClose } = props;
+  if (isUnknown(action.error)) return <NoAnswer action={action} onRetry={onAct} />;
+  return (
+    <Stack>
+      <div>{children}</div>
+      {action.error && (
+        <Alert color="red" title={failed} role="alert">
+          {action.error.message}
+        </Alert>
+      )}
+      <Group justify="flex-end" gap="sm">
+        <Button variant="default" onClick={onClose} data-autofocus>
+          {leave}
+        </Button>
+        <Button {...(isHarmful ? { color: 'red' } : {})} disabled={!isPossible} loading={action.isPending} onClick={onAct}>
+          {act}
+        </Button>
+      </Group>
+    </Stack>
+  );
+};
+
+/** Stands in for a form while the outcome of its action is unknown, so that the input cannot change. */
+export const NoAnswer = ({ action, onRetry }: Pick<ConfirmProps, 'action'> & { readonly onRetry: () => void }) => (
+  <Alert color="yellow" title="It is not known whether this went through" role="alert">
+    <p style={{ marginTop: 0 }}>{action.error?.message}</p>
+    <p>Try again to find out. This sends the same request, so nothing happens twice.</p>
+    <Button autoFocus data-autofocus loading={action.isPending} onClick={onRetry}>
+      Try again
+    </Button>
+  </Alert>
 );
 
 export interface ConfirmDialogProps extends ConfirmProps {

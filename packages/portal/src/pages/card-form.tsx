@@ -2,9 +2,9 @@ import { Alert, Button, Group, Stack, Text, TextInput } from '@mantine/core';
 import { useForm } from '@mantine/form';
 import type { CardDetails } from '../api/orders.js';
 import { usePayByCard } from '../api/payments.js';
-import { ApiProblem, isTransient } from '../api/request.js';
+import { ApiProblem, isUnknown } from '../api/request.js';
 import { useSession } from '../api/session.js';
-import { useFirstFocus } from '../components/dialog.js';
+import { NoAnswer, useFirstFocus } from '../components/dialog.js';
 import { cardProblems, declineText, formatCardNumber, formatExpiry, formatSecurityCode } from '../format/card.js';
 import { showMoney } from '../format/money.js';
 
@@ -42,6 +42,7 @@ export const CardForm = ({ orderId, due, currency, onPaid }: CardFormProps) => {
       },
     );
 
+  if (isUnknown(error)) return <NoAnswer action={{ isPending, error }} onRetry={() => submit(form.values)} />;
   return (
     <form noValidate onSubmit={form.onSubmit(submit)}>
       <Stack>
@@ -77,9 +78,8 @@ const fieldErrors = ({ fields }: ApiProblem): Record<string, string> =>
 
 const PaymentError = ({ error }: { readonly error: Error }) => {
   const decline = error instanceof ApiProblem ? declineText(error.code) : undefined;
-  const title = isTransient(error) ? 'No answer. Try again: your card will not be charged twice' : 'The payment failed';
   return (
-    <Alert color="red" role="alert" title={decline ? 'The card was not charged' : title}>
+    <Alert color="red" role="alert" title={decline ? 'The card was not charged' : 'The payment failed'}>
       {decline ?? error.message}
     </Alert>
   );

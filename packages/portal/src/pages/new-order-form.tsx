@@ -21,9 +21,9 @@ import { useQuery } from '@tanstack/react-query';
 import type { RefObject } from 'react';
 import { type OrderDraft, redeemableQuery, type usePlaceOrder } from '../api/orders.js';
 import { useOrderPolicy, usePaymentPolicy } from '../api/policies.js';
-import { ApiProblem, isTransient } from '../api/request.js';
+import { ApiProblem, isUnknown } from '../api/request.js';
 import { useSession } from '../api/session.js';
-import { DialogFooter, useFirstFocus } from '../components/dialog.js';
+import { DialogFooter, NoAnswer, useFirstFocus } from '../components/dialog.js';
 import { Icon, RemoveButton } from '../components/icons.js';
 import { SegmentedControl } from '../components/segmented-control.js';
 import { Money } from '../components/values.js';
@@ -95,6 +95,7 @@ const OrderForm = ({ placing, input, onPlaced, onCancel, orderPolicy, paymentPol
     form.getInputNode(Object.keys(errors)[0] ?? '')?.focus();
   };
 
+  if (isUnknown(error)) return <NoAnswer action={placing} onRetry={() => submit(form.values)} />;
   return (
     <form noValidate onSubmit={form.onSubmit(submit, showFirstError)}>
       <Stack>
@@ -132,7 +133,7 @@ const OrderForm = ({ placing, input, onPlaced, onCancel, orderPolicy, paymentPol
         )}
         <DialogFooter>
           {error && (
-            <Alert w="100%" color="red" title={isTransient(error) ? unknownOutcome : 'The order was not placed'} role="alert">
+            <Alert w="100%" color="red" title="The order was not placed" role="alert">
               {error.message}
             </Alert>
           )}
@@ -150,8 +151,6 @@ const OrderForm = ({ placing, input, onPlaced, onCancel, orderPolicy, paymentPol
     </form>
   );
 };
-
-const unknownOutcome = 'No answer. Try again: the order will not be placed twice';
 
 let lastItem = 0;
 

@@ -2,7 +2,7 @@ import { Alert, Button } from '@mantine/core';
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
 import { type OrderDraft, ordersKey } from '../api/orders.js';
-import { request } from '../api/request.js';
+import { isUnknown, request } from '../api/request.js';
 import { toast } from '../components/toasts.js';
 
 const item = (name: string, price: string, quantity = 1) => ({ name, price, quantity });
@@ -47,9 +47,11 @@ export const useSampleOrders = () => {
 /** Shown after a failure: offers to place the missing sample orders. */
 export const MissingSamples = ({ samples }: { readonly samples: ReturnType<typeof useSampleOrders> }) => {
   const { missing, error, isPending, place } = samples;
+  const verb = missing === 1 ? 'is' : 'are';
+  const subject = `${missing === 1 ? 'A sample order' : `${missing} sample orders`} ${isUnknown(error) ? 'may be' : verb}`;
   return (
     error && (
-      <Alert color="red" mb="md" title={missing === 1 ? 'A sample order is missing' : `${missing} sample orders are missing`}>
+      <Alert color={isUnknown(error) ? 'yellow' : 'red'} mb="md" title={`${subject} missing`}>
         {error.message}
         <Button display="block" mt="sm" size="compact-sm" loading={isPending} onClick={place}>
           Place the rest

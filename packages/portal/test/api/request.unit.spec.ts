@@ -1,39 +1,61 @@
 import { expect } from 'chai';
-import { ApiProblem, IdempotentAction, NetworkError } from '../../src/api/request.js';
+import sinon from 'sinon';
+import { ApiProblem, IdempotentAction, NetworkError, request, UnknownOutcome } from '../../src/api/request.js';
 
-const problem = (status: number) => new ApiProblem({ type: '', title: 'No', status, detail: '', code: 'no' });
+const problemOf = (status: number, code = 'no') => ({ type: '', title: 'No', status, detail: '', code });
+const problem = (status: number) => new ApiProblem(problemOf(status));
 
-/** The idempotency keys of these attempts. */
-const keysOf = async (attempts: readonly { readonly body: unknown; readonly error?: Error }[]): Promise<string[]> => {
-  const action = new IdempotentAction();
-  const keys: string[] = [];
-  for (const { body, error } of attempts) {
-    const send = (key: string) => {
-      keys.push(key);
-      return error ? Promise.reject(error) : Promise.resolve();
-    };
-    await action.run(body, send).catch(() => undefined);
-  }
-  return keys;
-};
+describe('A request', () => {
+  afterEach(() => sinon.restore());
 
-const distinct = async (...attempts: Parameters<typeof keysOf>[0]): Promise<number> => new Set(await keysOf(attempts)).size;
+  const errorOf = async (method: 'GET' | 'POST', answer: () => Promise<Response>): Promise<unknown> => {
+    sinon.restore();
+    sinon.stub(globalThis, 'fetch').callsFake(answer);
+    return request('/api/orders', { method }).catch((error: unknown) => error);
+  };
+  const dropped = () => Promise.reject(new TypeError('Failed to fetch'));
+  const cutOff = () => Promise.resolve(new Response('{"id":'));
+  const refused = (status: number, code?: string) => () => Promise.resolve(Response.json(problemOf(status, code), { status }));
+
+  it('has an unknown outcome if it is a change whose answer is lost anywhere on the way', async () => {
+    for (const answer of [dropped, cutOff, refused(502), refused(503), refused(504)])
+      expect(await errorOf('POST', answer)).to.be.instanceOf(UnknownOutcome);
+  });
+
+  it('has failed if the service has refused it, or if it only reads', async () => {
+    for (const answer of [refused(409), refused(429), refused(500), refused(503, 'starting')])
+      expect(await errorOf('POST', answer)).to.be.instanceOf(ApiProblem);
+    expect(await errorOf('GET', dropped)).to.be.instanceOf(NetworkError);
+    expect(await errorOf('GET', refused(503))).to.be.instanceOf(ApiProblem);
+  });
+});
 
 describe('An idempotent action', () => {
-  const body = { amount: '1.00' };
+  const lost = new UnknownOutcome(new NetworkError());
 
-  it('keeps its key while the outcome is unknown', async () => {
-    expect(
-      await distinct({ body, error: new NetworkError() }, { body, error: problem(503) }, { body, error: problem(429) }, { body }),
-    ).to.equal(1);
+  /** Runs the action once for each outcome, each time with another body, and returns what was sent. */
+  const sentFor = async (...outcomes: readonly (Error | 'done')[]) => {
+    const action = new IdempotentAction<void>();
+    const bodies: number[] = [];
+    const keys = new Set<string>();
+    for (const body of outcomes.keys()) {
+      const send = (key: string) => {
+        const outcome = outcomes[bodies.push(body) - 1];
+        keys.add(key);
+        return outcome instanceof Error ? Promise.reject(outcome) : Promise.resolve();
+      };
+      await action.run(send).catch(() => undefined);
+    }
+    return { bodies, keys: keys.size };
+  };
+
+  it('repeats the first request with its key while the outcome is unknown', async () => {
+    expect(await sentFor(lost, lost, problem(429), 'done')).to.eql({ bodies: [0, 0, 0, 0], keys: 1 });
   });
 
-  it('has a new key after a definite answer', async () => {
-    expect(await distinct({ body, error: problem(402) }, { body })).to.equal(2);
-    expect(await distinct({ body }, { body })).to.equal(2);
-  });
-
-  it('has a new key for another body', async () => {
-    expect(await distinct({ body, error: new NetworkError() }, { body: { amount: '2.00' } })).to.equal(2);
+  it('sends a new request with a new key after a definite answer', async () => {
+    expect(await sentFor(lost, problem(402), 'done')).to.eql({ bodies: [0, 0, 2], keys: 2 });
+    expect(await sentFor(lost, 'done', 'done')).to.eql({ bodies: [0, 0, 2], keys: 2 });
+    expect(await sentFor(problem(429), 'done')).to.eql({ bodies: [0, 1], keys: 2 });
   });
 });

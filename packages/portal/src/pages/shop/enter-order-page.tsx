@@ -5,8 +5,9 @@ import { useQuery } from '@tanstack/react-query';
 import { type KeyboardEvent, type ReactNode, type SyntheticEvent, useEffect, useRef, useState } from 'react';
 import { Link, useNavigate, useSearchParams } from 'react-router';
 import { orderQuery, usePlaceOrder } from '../../api/orders.js';
-import { ApiProblem, isTransient } from '../../api/request.js';
+import { ApiProblem, isUnknown } from '../../api/request.js';
 import { shopOrdersQuery } from '../../api/shop.js';
+import { NoAnswer } from '../../components/dialog.js';
 import { Icon, RemoveButton } from '../../components/icons.js';
 import { Failure } from '../../components/message.js';
 import { PageHeader, Panel } from '../../components/page.js';
@@ -87,8 +88,6 @@ interface PartProps {
 
 const OrderForm = ({ start }: { readonly start: OrderEntry }): ReactNode => {
   const [entry, setEntry] = useState(start);
-  // It stays the same for a retry, because another id would make it another order.
-  const [newCustomerId] = useState(() => `storefront:entered-${crypto.getRandomValues(new BigUint64Array(1)).join('')}`);
   const [attempts, setAttempts] = useState(0);
   const placing = usePlaceOrder();
   const navigate = useNavigate();
@@ -105,17 +104,22 @@ const OrderForm = ({ start }: { readonly start: OrderEntry }): ReactNode => {
     void navigate(`/shop/orders/${order.id}`, { replace: true });
     window.scrollTo(0, 0);
   };
+  const place = (): void => {
+    const newCustomerId = `storefront:entered-${crypto.getRandomValues(new BigUint64Array(1)).join('')}`;
+    placing.mutate(buildDraft(entry, newCustomerId), { onSuccess: placed });
+  };
   const submit = (event: SyntheticEvent): void => {
     event.preventDefault();
     setAttempts(attempts + 1);
     const isValid = Object.keys(checkEntry(entry)).length === 0;
-    if (isValid && !placing.isPending) placing.mutate(buildDraft(entry, newCustomerId), { onSuccess: placed });
+    if (isValid && !placing.isPending) place();
   };
   const part: PartProps = {
     entry,
     change: (change) => setEntry({ ...entry, ...change }),
     errorAt: (path, label) => problems[path] ?? (refused[path] && `${label} ${refused[path]}`),
   };
+  if (isUnknown(placing.error)) return <NoAnswer action={placing} onRetry={place} />;
   return (
     <form ref={form} onSubmit={submit} noValidate>
       <Stack onKeyDown={ignoreEnterInFields}>
@@ -132,7 +136,7 @@ const OrderForm = ({ start }: { readonly start: OrderEntry }): ReactNode => {
         <ItemFields {...part} />
         <RequiredLegend />
         {placing.error && (
-          <Alert color="red" role="alert" title={isTransient(placing.error) ? unknownOutcome : 'The order was not placed'}>
+          <Alert color="red" role="alert" title="The order was not placed">
             {placing.error.message}
           </Alert>
         )}
@@ -146,8 +150,6 @@ const OrderForm = ({ start }: { readonly start: OrderEntry }): ReactNode => {
     </form>
   );
 };
-
-const unknownOutcome = 'No answer. Try again without a change: the order will not be placed twice';
 
 /** A scanner ends an SKU with Enter, and on a phone people press it to close the keyboard. Neither should place the order. */
 const ignoreEnterInFields = (event: KeyboardEvent): void => {

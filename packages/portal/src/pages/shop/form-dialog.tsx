@@ -9,7 +9,7 @@ import {
   useRef,
   useState,
 } from 'react';
-import { ApiProblem } from '../../api/request.js';
+import { ApiProblem, isUnknown } from '../../api/request.js';
 import { Confirm, Dialog, type OpenerProps } from '../../components/dialog.js';
 import { toast } from '../../components/toasts.js';
 import { oneLine } from '../../format/address.js';
@@ -80,10 +80,11 @@ interface FormProps<Name extends string, Body, Answer> {
   readonly leave?: string;
   readonly isHarmful?: boolean;
   readonly failed: string;
-  /** Belongs to the caller and outlives the dialog, so that a retry has the same idempotency key. */
+  /** Belongs to the caller and outlives the dialog, so that the dialog still knows of a lost answer when it opens again. */
   readonly action: {
     readonly isPending: boolean;
     readonly error: Error | null;
+    readonly variables: Body | undefined;
     readonly reset: () => void;
     readonly mutateAsync: (body: Body) => Promise<Answer>;
   };
@@ -110,7 +111,7 @@ export const FormDialog = <Name extends string, Body, Answer>(props: FormDialogP
   const [isOpen, { open, close }] = useDisclosure();
   const ask = (): void => {
     form.action.reset();
-    onOpen?.();
+    if (!isUnknown(form.action.error)) onOpen?.();
     open();
   };
   useImperativeHandle(opener, () => ask);
@@ -143,20 +144,24 @@ const Form = <Name extends string, Body, Answer>(
   const form = useRef<HTMLFormElement>(null);
   const offered = fields.filter(({ isOffered = true }) => isOffered);
   const refused = action.error instanceof ApiProblem ? action.error.fields : {};
+  const send = (body: Body): void => {
+    const succeeded = (answer: Answer): void => {
+      confirm.onClose();
+      toast(done(answer));
+    };
+    // A failure shows as the error of the action.
+    action.mutateAsync(body).then(succeeded, () => undefined);
+  };
   const submit = (event?: SyntheticEvent): void => {
     event?.preventDefault();
+    if (isUnknown(action.error)) return send(action.variables as Body);
     setChecked(true);
     // A half-typed date has an empty value, and only the browser can tell it from no date.
     const invalidDate = form.current?.querySelector<HTMLInputElement>('[type=date]:invalid');
     invalidDate?.reportValidity();
     if (invalidDate) return;
     if (action.isPending || !isPossible(values) || offered.some(({ name, check }) => check?.(values[name], values))) return;
-    const succeeded = (answer: Answer): void => {
-      confirm.onClose();
-      toast(done(answer));
-    };
-    // A failure shows as the error of the action.
-    action.mutateAsync(toBody(values)).then(succeeded, () => undefined);
+    send(toBody(values));
   };
   const change = (name: Name, text: string): void => {
     if (action.error) action.reset();

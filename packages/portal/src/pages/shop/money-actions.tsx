@@ -2,7 +2,6 @@ import { Button, Group, Text } from '@mantine/core';
 import type { PaymentResponse, Refund } from '@ordermill/contracts';
 import { type ReactNode, useState } from 'react';
 import { useWithdrawPayment } from '../../api/books.js';
-import { isTransient } from '../../api/request.js';
 import {
   type PaymentReceipt,
   useConfirmRefund,
@@ -119,7 +118,6 @@ export const WithdrawPayment = ({ opener, ...current }: PaymentProps): ReactNode
 
 export const RefundOrder = ({ order, payment, opener }: PaymentProps): ReactNode => {
   const { currency } = order;
-  const refunding = useRefund(order.id);
   const refundable = moneyToRefund(payment);
   const isRepaid = findRepayment(payment.attempts) !== undefined;
   const [act, explanation] = refundWords(payment);
@@ -141,8 +139,8 @@ export const RefundOrder = ({ order, payment, opener }: PaymentProps): ReactNode
         noteField,
       ]}
       act={act}
-      failed={isTransient(refunding.error) ? 'No answer. Try again: nothing will be refunded twice' : 'Nothing was refunded'}
-      action={refunding}
+      failed="Nothing was refunded"
+      action={useRefund(order.id)}
       toBody={({ amount, note }) => ({ amount: readAmount(amount, currency).value ?? amount, ...withNote(note) })}
       done={(refund) => refundOutcome(refund, order)}
     >

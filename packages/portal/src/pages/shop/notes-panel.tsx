@@ -2,7 +2,9 @@ import { Button, Group, Stack, Text, Textarea } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { type ReactNode, type SyntheticEvent, useState } from 'react';
 import { historyQuery } from '../../api/orders.js';
+import { isUnknown } from '../../api/request.js';
 import { useAddNote } from '../../api/shop.js';
+import { NoAnswer } from '../../components/dialog.js';
 import { Panel } from '../../components/page.js';
 import { dateAndTime } from '../../format/dates.js';
 import { isNote } from '../../format/events.js';
@@ -14,8 +16,8 @@ export const NotesPanel = ({ order }: OrderProps): ReactNode => {
   const adding = useAddNote(order.id);
   const [text, setText] = useState('');
   const notes = data?.data.filter(isNote) ?? [];
-  const add = (event: SyntheticEvent): void => {
-    event.preventDefault();
+  const add = (event?: SyntheticEvent): void => {
+    event?.preventDefault();
     adding.mutate({ text }, { onSuccess: () => setText('') });
   };
   return (
@@ -36,7 +38,8 @@ export const NotesPanel = ({ order }: OrderProps): ReactNode => {
             ))}
           </Stack>
         )}
-        <form onSubmit={add}>
+        {isUnknown(adding.error) && <NoAnswer action={adding} onRetry={add} />}
+        <form hidden={isUnknown(adding.error)} onSubmit={add}>
           <Group gap="sm" align="flex-start" justify="flex-end">
             <Textarea
               aria-label="New note"

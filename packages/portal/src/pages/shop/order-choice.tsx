@@ -1,9 +1,10 @@
 // A list from which staff choose orders, and a step that they take for all of them.
 import { Button, Checkbox, Group, Paper, Table, Text } from '@mantine/core';
 import type { OrderResponse } from '@ordermill/contracts';
-import { type QueryClient, useMutation, useQueryClient } from '@tanstack/react-query';
+import { type QueryClient, useQueryClient } from '@tanstack/react-query';
 import { type ReactNode, useState } from 'react';
 import { ordersKey } from '../../api/orders.js';
+import { isUnknown, useAction } from '../../api/request.js';
 import { ConfirmDialog } from '../../components/dialog.js';
 import { useIsNarrow } from '../../components/page.js';
 import { toast } from '../../components/toasts.js';
@@ -131,50 +132,58 @@ const Contents = ({ text, badges }: { readonly text: string; readonly badges: re
 interface MarkChosenProps {
   readonly choice: Choice;
   readonly as: 'sent' | 'delivered';
-  readonly step: (client: QueryClient, order: OrderResponse) => Promise<void>;
+  readonly step: (client: QueryClient, order: OrderResponse, idempotencyKey: string) => Promise<void>;
   readonly failed: string;
   readonly children: (orders: readonly OrderResponse[]) => ReactNode;
 }
 
 /** Takes the step for each chosen order that allows it, and names the others. Trying again takes only those. */
-export const MarkChosen = ({ choice, as, step, failed, children }: MarkChosenProps): ReactNode => {
-  const client = useQueryClient();
+export const MarkChosen = (props: MarkChosenProps): ReactNode => {
+  const { chosen } = props.choice;
   const [asked, ask] = useState<readonly OrderResponse[]>([]);
-  const marking = useMutation({
-    mutationFn: async () => {
-      const failures = new Map<OrderResponse, string>();
-      for (const order of asked)
-        await step(client, order).catch((error: unknown) => failures.set(order, `${orderName(order)}: ${messageOf(error)}`));
-      ask([...failures.keys()]);
-      if (failures.size > 0)
-        throw new Error(`${asked.length - failures.size} of ${asked.length} are ${as}. ${[...failures.values()].join(' ')}`);
-      toast(`${counted(asked.length, 'order is', 'orders are')} marked as ${as}.`);
-      choice.clear();
-    },
-    onSettled: () => void client.invalidateQueries({ queryKey: ordersKey }),
-  });
-  const open = (): void => {
-    marking.reset();
-    ask(choice.chosen);
-  };
   return (
     <>
-      <Button variant="default" disabled={choice.chosen.length === 0} onClick={open}>
-        Mark {choice.chosen.length > 0 && choice.chosen.length} as {as}…
+      <Button variant="default" disabled={chosen.length === 0} onClick={() => ask(chosen)}>
+        Mark {chosen.length > 0 && chosen.length} as {props.as}…
       </Button>
-      {asked.length > 0 && (
-        <ConfirmDialog
-          title={`Mark ${counted(asked.length, 'order')} as ${as}?`}
-          act={`Mark as ${as}`}
-          leave={marking.error ? 'Close' : 'Cancel'}
-          failed={failed}
-          action={marking}
-          onAct={() => marking.mutate()}
-          onClose={() => marking.isPending || ask([])}
-        >
-          {children(asked)}
-        </ConfirmDialog>
-      )}
+      {asked.length > 0 && <MarkDialog {...props} asked={asked} ask={ask} />}
     </>
+  );
+};
+
+interface MarkDialogProps extends MarkChosenProps {
+  readonly asked: readonly OrderResponse[];
+  readonly ask: (orders: readonly OrderResponse[]) => void;
+}
+
+const MarkDialog = ({ choice, as, step, failed, children, asked, ask }: MarkDialogProps): ReactNode => {
+  const client = useQueryClient();
+  const mark = async (orders: readonly OrderResponse[], idempotencyKey: string): Promise<void> => {
+    const failures = new Map<OrderResponse, string>();
+    for (const order of orders)
+      await step(client, order, `${idempotencyKey}-${order.id}`).catch((error: unknown) => {
+        // The next attempt starts again with the first order, with the same keys.
+        if (isUnknown(error)) throw error;
+        failures.set(order, `${orderName(order)}: ${messageOf(error)}`);
+      });
+    ask([...failures.keys()]);
+    if (failures.size > 0)
+      throw new Error(`${orders.length - failures.size} of ${orders.length} are ${as}. ${[...failures.values()].join(' ')}`);
+    toast(`${counted(orders.length, 'order is', 'orders are')} marked as ${as}.`);
+    choice.clear();
+  };
+  const marking = useAction(mark, { onSettled: () => void client.invalidateQueries({ queryKey: ordersKey }) });
+  return (
+    <ConfirmDialog
+      title={`Mark ${counted(asked.length, 'order')} as ${as}?`}
+      act={`Mark as ${as}`}
+      leave={marking.error ? 'Close' : 'Cancel'}
+      failed={failed}
+      action={marking}
+      onAct={() => marking.mutate(asked)}
+      onClose={() => marking.isPending || ask([])}
+    >
+      {children(asked)}
+    </ConfirmDialog>
   );
 };

@@ -1,4 +1,5 @@
 import type { OrderResponse, Shipment } from '@ordermill/contracts';
+import { IdempotentAction, isUnknown } from '../../api/request.js';
 import { isPartlySent, orderName } from '../../format/words.js';
 import { hasOtherRefund, isNothingPaid } from './refund-suggestion.js';
 import { compact, readSlipCode, searchTextOf, whyOutdated } from './slip-code.js';
@@ -7,7 +8,7 @@ import { messageOf, recipientOf } from './words.js';
 export interface ScanPorts {
   readonly search: (text: string) => Promise<readonly OrderResponse[]>;
   /** Sends the pieces that are left, unless the order has changed since it was read. */
-  readonly send: (order: OrderResponse, shipment: Partial<Shipment>) => Promise<void>;
+  readonly send: (order: OrderResponse, shipment: Partial<Shipment>, idempotencyKey: string) => Promise<void>;
   readonly report: (result: ScanResult) => void;
   /** The order that waits for its label has changed. */
   readonly onWaiting: (order: OrderResponse | undefined) => void;
@@ -15,7 +16,7 @@ export interface ScanPorts {
 
 export interface ScanResult {
   readonly isSent: boolean;
-  /** The order is sent, but somebody should check it before the parcel leaves. */
+  /** The order is sent, or may be, but somebody should check it before the parcel leaves. */
   readonly needsCheck?: boolean;
   readonly text: string;
 }
@@ -33,6 +34,8 @@ export interface ScanSettings {
 export class ScanSession {
   private waiting: OrderResponse | undefined;
   private queue = Promise.resolve();
+  /** The requests whose outcome is unknown, by order id. The next scan of such an order repeats its request. */
+  private readonly unanswered = new Map<string, () => Promise<void>>();
 
   constructor(private readonly ports: ScanPorts) {}
 
@@ -71,6 +74,8 @@ export class ScanSession {
     if (order) {
       if (waiting && waiting.id !== order.id) this.refuse(`${titleOf(waiting)} was not sent: its label was not scanned.`);
       if (other) return this.refuse(`Several orders have the number ${code}. Choose the order in the list, and mark it as sent.`);
+      const repeat = this.unanswered.get(order.id);
+      if (repeat) return repeat();
       const obstacle = obstacleOf(order) ?? whyOutdated(order, readSlipCode(code)?.version);
       if (obstacle !== undefined) return this.refuse(`${titleOf(order)} ${obstacle}`);
       if (!withLabels) return this.send(order, {});
@@ -97,11 +102,22 @@ export class ScanSession {
   private async send(order: OrderResponse, shipment: Partial<Shipment>): Promise<void> {
     const tracking = shipment.trackingNumber ? `, with tracking number ${shipment.trackingNumber}` : '';
     const warning = refundWarning(order);
-    const needsCheck = warning !== '';
-    await this.ports.send(order, shipment).then(
-      () => this.ports.report({ isSent: true, needsCheck, text: `${titleOf(order)} is sent${tracking}.${warning}` }),
-      (error: unknown) => this.refuse(`${titleOf(order)} is not marked as sent. ${messageOf(error)}`),
-    );
+    const action = new IdempotentAction<void>();
+    const run = (): Promise<void> => action.run((key) => this.ports.send(order, shipment, key));
+    const attempt = async (): Promise<void> => {
+      this.unanswered.delete(order.id);
+      try {
+        // A packer does not look at the screen, so a lost answer is asked for again at once.
+        await run().catch((error: unknown) => (isUnknown(error) ? run() : Promise.reject(error as Error)));
+        this.ports.report({ isSent: true, needsCheck: warning !== '', text: `${titleOf(order)} is sent${tracking}.${warning}` });
+      } catch (error) {
+        if (!isUnknown(error)) return this.refuse(`${titleOf(order)} is not marked as sent. ${messageOf(error)}`);
+        this.unanswered.set(order.id, attempt);
+        const text = `It is not known whether ${titleOf(order)} is marked as sent. Scan its slip again to find out. ${error.message}`;
+        this.ports.report({ isSent: false, needsCheck: true, text });
+      }
+    };
+    await attempt();
   }
 
   private refuse(text: string): void {

@@ -115,8 +115,8 @@ export const Scanner = ({ field }: { readonly field: RefObject<HTMLInputElement 
 const stays = ({ isSent, needsCheck }: ScanResult): boolean => !isSent || needsCheck === true;
 
 const colorOf = ({ isSent, needsCheck }: ScanResult): BannerProps['color'] => {
-  if (!isSent) return 'red';
-  return needsCheck ? 'yellow' : 'green';
+  if (needsCheck) return 'yellow';
+  return isSent ? 'green' : 'red';
 };
 
 /** The results are the newest first. Only the last success stays, but every failure and warning: a packer looks at the parcel, not at the screen. */
@@ -128,7 +128,7 @@ const useScanSession = () => {
     let count = 0;
     return new ScanSession({
       search: searchOrders,
-      send: (order, shipment) => sendRest(client, order, shipment),
+      send: (order, shipment, key) => sendRest(client, order, key, shipment),
       onWaiting: setWaiting,
       report: (result) => {
         const number = ++count;

@@ -47,12 +47,7 @@ export const ToSendPage = (): ReactNode => {
         <PrintSlips orders={choice.chosen} onPrinted={() => scanField.current?.focus()}>
           Print {choice.chosen.length > 0 ? counted(choice.chosen.length, 'slip') : 'slips'}
         </PrintSlips>
-        <MarkChosen
-          choice={choice}
-          as="sent"
-          step={(client, order) => sendRest(client, order, {})}
-          failed="Some orders are not marked as sent. Keep their parcels"
-        >
+        <MarkChosen choice={choice} as="sent" step={sendRest} failed="Some orders are not marked as sent. Keep their parcels">
           {aboutSending}
         </MarkChosen>
       </Group>
