@@ -11,12 +11,20 @@ export class ApiProblem extends Error {
   readonly fields: Readonly<Record<string, string>>;
 
   constructor({ status, code, detail, title, errors = [] }: Problem) {
-    super(detail || title);
+    super(errors.reduce((text, { path }) => text.replace(`${path}: `, `${nameField(path)}: `), detail || title));
     this.status = status;
     this.code = code;
     this.fields = Object.fromEntries(errors.map(({ path, message }) => [path, message]));
   }
 }
+
+/** `shippingAddress.name` becomes `Shipping address name`, and `items.0.price` becomes `Item 1 price`. */
+const nameField = (path: string): string =>
+  path
+    .replaceAll(/s?\.(\d+)\b/g, (_, index: string) => ` ${Number(index) + 1}`)
+    .replaceAll(/\.|(?<=[a-z])(?=[A-Z])/g, ' ')
+    .toLowerCase()
+    .replace(/^./, (first) => first.toUpperCase());
 
 /** The server did not answer. */
 export class NetworkError extends Error {

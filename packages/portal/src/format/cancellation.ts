@@ -2,7 +2,7 @@ import type { OrderResponse, PaymentResponse } from '@ordermill/contracts';
 import { findRepayment, isOnCredit, isZero, refundableOf, showMoney } from './money.js';
 import { hasChargeback, isPaidElsewhere, repaymentRefundAdvice } from './payments.js';
 
-/** What happens to money and voucher if an order is cancelled now. */
+/** What happens to the money if an order is cancelled now. */
 export const cancellationText = (
   order: Pick<OrderResponse, 'status' | 'paymentMode' | 'amount'>,
   payment: PaymentResponse | undefined,
@@ -12,17 +12,14 @@ export const cancellationText = (
   if (payment?.processingSince) return 'The payment cannot be stopped. It will be refunded when it arrives.';
   if (order.status === 'created')
     return order.paymentMode === 'manual' ? 'Nothing will be charged.' : 'Any payment will be refunded.';
-  const money = (): string => {
-    const left = payment ? refundableOf(payment) : order.amount;
-    if (isOnCredit(payment) || payment?.withdrawal) return 'It is not paid yet, so nothing is refunded.';
-    if (isZero(left)) return 'There is no further money to refund.';
-    const what = payment ? showMoney(left, payment.currency) : 'The payment';
-    if (isAdmin && findRepayment(payment?.attempts)) return `A refund of ${what} opens. ${repaymentRefundAdvice}`;
-    if (isPaidElsewhere(payment))
-      return isAdmin
-        ? `A refund of ${what} opens. Return the money yourself, then record it as paid.`
-        : `The shop will return ${what}.`;
-    return hasChargeback(payment) ? `The refund of ${what} waits until the dispute ends.` : `${what} will be refunded.`;
-  };
-  return `${money()} A voucher earned with this order will be revoked.`;
+  const left = payment ? refundableOf(payment) : order.amount;
+  if (isOnCredit(payment) || payment?.withdrawal) return 'It is not paid yet, so nothing is refunded.';
+  if (isZero(left)) return 'There is no further money to refund.';
+  const what = payment ? showMoney(left, payment.currency) : 'The payment';
+  if (isAdmin && findRepayment(payment?.attempts)) return `A refund of ${what} opens. ${repaymentRefundAdvice}`;
+  if (isPaidElsewhere(payment))
+    return isAdmin
+      ? `A refund of ${what} opens. Return the money yourself, then record it as paid.`
+      : `The shop will return ${what}.`;
+  return hasChargeback(payment) ? `The refund of ${what} waits until the dispute ends.` : `${what} will be refunded.`;
 };

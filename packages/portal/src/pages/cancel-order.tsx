@@ -28,7 +28,13 @@ export const CancelOrder = ({ order, payment, opener }: PaidOrder & OpenerProps)
   return (
     <>
       {!opener && (
-        <Tooltip label={obstacle} disabled={obstacle === null}>
+        <Tooltip
+          label={obstacle}
+          disabled={obstacle === null}
+          events={{ hover: true, focus: true, touch: true }}
+          multiline
+          maw={280}
+        >
           <Button
             variant="default"
             aria-disabled={obstacle !== null}
@@ -46,13 +52,16 @@ export const CancelOrder = ({ order, payment, opener }: PaidOrder & OpenerProps)
         leave="Keep order"
         failed="The order was not cancelled"
         isHarmful
+        isPossible={obstacle === null}
         action={cancelling}
         onAct={() => cancelling.mutate(undefined, { onSuccess: cancelled })}
         onClose={close}
       >
-        <Suspense fallback={<Skeleton height={72} />}>
-          <CancellationEffects order={order} payment={payment} />
-        </Suspense>
+        {obstacle ?? (
+          <Suspense fallback={<Skeleton height={72} />}>
+            <CancellationEffects order={order} payment={payment} />
+          </Suspense>
+        )}
       </ConfirmDialog>
     </>
   );

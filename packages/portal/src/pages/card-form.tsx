@@ -1,7 +1,7 @@
 import { Alert, Button, Group, Stack, Text, TextInput } from '@mantine/core';
 import { useForm } from '@mantine/form';
 import type { CardDetails } from '../api/orders.js';
-import { usePayByCard } from '../api/payments.js';
+import type { usePayByCard } from '../api/payments.js';
 import { ApiProblem, isUnknown } from '../api/request.js';
 import { useSession } from '../api/session.js';
 import { NoAnswer, useFirstFocus } from '../components/dialog.js';
@@ -9,16 +9,17 @@ import { cardProblems, declineText, formatCardNumber, formatExpiry, formatSecuri
 import { showMoney } from '../format/money.js';
 
 interface CardFormProps {
-  readonly orderId: string;
+  /** Outlives the dialog, so that the dialog still knows of a lost answer when it opens again. */
+  readonly paying: ReturnType<typeof usePayByCard>;
   readonly due: string;
   readonly currency: string;
   readonly onPaid: () => void;
 }
 
-export const CardForm = ({ orderId, due, currency, onPaid }: CardFormProps) => {
+export const CardForm = ({ paying, due, currency, onPaid }: CardFormProps) => {
   const first = useFirstFocus();
   const { mode } = useSession();
-  const { mutate: pay, isPending, error } = usePayByCard(orderId);
+  const { mutate: pay, isPending, error } = paying;
   const form = useForm<CardDetails>({ initialValues: { number: '', expiry: '', cvt: '' }, validate: cardProblems });
 
   const field = (name: keyof CardDetails, format: (text: string) => string) => ({
@@ -42,7 +43,7 @@ export const CardForm = ({ orderId, due, currency, onPaid }: CardFormProps) => {
       },
     );
 
-  if (isUnknown(error)) return <NoAnswer action={{ isPending, error }} onRetry={() => submit(form.values)} />;
+  if (isUnknown(error)) return <NoAnswer action={paying} onRetry={() => submit(form.values)} />;
   return (
     <form noValidate onSubmit={form.onSubmit(submit)}>
       <Stack>

@@ -29,7 +29,7 @@ import { SegmentedControl } from '../components/segmented-control.js';
 import { Money } from '../components/values.js';
 import { currencyCodes, currencyLabel, matchingCurrencies, readCurrency } from '../format/currencies.js';
 import { dateOnly } from '../format/dates.js';
-import { lessVoucher, showMoney } from '../format/money.js';
+import { isZero, lessVoucher, showMoney } from '../format/money.js';
 import { priceProblem, readAmount, readQuantity, totalOf } from '../format/typed-numbers.js';
 
 interface ItemValues {
@@ -53,7 +53,7 @@ export interface OrderFormValues {
 }
 
 interface NewOrderFormProps {
-  /** Stays the same while the dialog is closed, so that a retry cannot place the order twice. */
+  /** Stays the same while the dialog is closed, so that the dialog still knows of a lost answer when it opens again. */
   readonly placing: ReturnType<typeof usePlaceOrder>;
   /** The input, kept while the dialog is closed. */
   readonly input: RefObject<OrderFormValues | undefined>;
@@ -311,7 +311,8 @@ const ItemFields = ({ form, first }: PriceFieldProps) => {
 
 /** Offers the vouchers that this order can redeem. */
 const VoucherField = ({ form }: FieldProps) => {
-  const { data, isPending, error } = useQuery(redeemableQuery);
+  // No event tells the page when a voucher can be used.
+  const { data, isPending, error } = useQuery({ ...redeemableQuery, refetchInterval: 5_000 });
   const { currency, voucherCode } = form.values;
   const usable = (data?.data ?? []).filter(
     (voucher) => !voucher.locked && voucher.currency === currency && Date.parse(voucher.expiresAt) > Date.now(),
@@ -374,6 +375,7 @@ const Total = ({ values }: { readonly values: OrderFormValues }) => {
     currency,
   );
   const total = sum !== null && voucher ? lessVoucher(sum, voucher.amount, currency) : sum;
+  const lost = sum !== null && !isZero(sum) && voucher ? lessVoucher(voucher.amount, sum, currency) : '0';
   return (
     <Box component="output" aria-label="Total">
       <Text size="sm" c="dimmed">
@@ -382,6 +384,7 @@ const Total = ({ values }: { readonly values: OrderFormValues }) => {
       <Text size="xl" fw={700}>
         {total === null ? 'Too large' : <Money amount={total} currency={currency} />}
       </Text>
+      {!isZero(lost) && <Text size="sm">The other {showMoney(lost, currency)} of the voucher will be lost.</Text>}
     </Box>
   );
 };

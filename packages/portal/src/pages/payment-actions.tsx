@@ -3,7 +3,7 @@ import { useDisclosure } from '@mantine/hooks';
 import type { OrderResponse, PaymentResponse } from '@ordermill/contracts';
 import type { ReactNode } from 'react';
 import { useLocation } from 'react-router';
-import { type OfferedProvider, useCheckout, useOfferedProviders } from '../api/payments.js';
+import { type OfferedProvider, useCheckout, useOfferedProviders, usePayByCard } from '../api/payments.js';
 import { useSession, useUser } from '../api/session.js';
 import { Dialog } from '../components/dialog.js';
 import { Icon } from '../components/icons.js';
@@ -64,7 +64,8 @@ const PayOnPage = ({ orderId, providers }: PayOnPageProps): ReactNode => {
 
 const PayByCard = ({ order, payment, awaitsCard }: PaidOrder & { readonly awaitsCard: boolean }): ReactNode => {
   const { state } = useLocation() as { readonly state: { readonly pay?: boolean } | null };
-  const [isOpen, { open, close }] = useDisclosure(state?.pay === true && awaitsCard);
+  const paying = usePayByCard(order.id);
+  const [isOpen, { open, close }] = useDisclosure(state?.pay === true && awaitsCard, { onClose: paying.reset });
   const paid = (): void => {
     close();
     toast(`Order ${orderName(order)} is paid.`);
@@ -75,7 +76,7 @@ const PayByCard = ({ order, payment, awaitsCard }: PaidOrder & { readonly awaits
     if (order.voucherCode !== null && !payment)
       return <p role="status">Your voucher is being checked. The card form opens in a moment.</p>;
     if (isZero(due)) return <p>Your voucher covers the whole order. There is nothing to pay.</p>;
-    return <CardForm orderId={order.id} due={due} currency={order.currency} onPaid={paid} />;
+    return <CardForm paying={paying} due={due} currency={order.currency} onPaid={paid} />;
   };
   return (
     <>

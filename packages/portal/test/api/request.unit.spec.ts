@@ -30,6 +30,16 @@ describe('A request', () => {
   });
 });
 
+describe('A refusal', () => {
+  it('names its fields in words', () => {
+    const errors = ['shippingAddress.name', 'items.0.price'].map((path) => ({ path, message: 'is required' }));
+    const detail = errors.map(({ path, message }) => `${path}: ${message}`).join('; ');
+    expect(new ApiProblem({ ...problemOf(400), detail, errors }).message).to.equal(
+      'Shipping address name: is required; Item 1 price: is required',
+    );
+  });
+});
+
 describe('An idempotent action', () => {
   const lost = new UnknownOutcome(new NetworkError());
 

@@ -1,8 +1,9 @@
-import { asShown, desktop, expect, phone, signIn, skipWithoutBrowser, visit } from '../support/browser.js';
-import { customerOf } from '../support/customer.js';
+import { orderName } from '../../src/format/words.js';
+import { asShown, desktop, expect, loseAnswers, phone, signIn, skipWithoutBrowser, visit } from '../support/browser.js';
+import { apiOf, customerOf } from '../support/customer.js';
 import { expectNoOverflow, inBothLooks, judge } from '../support/judge.js';
 import { theShop, warehouseSettings } from '../support/shop.js';
-import { confirm, panel, press, startAction } from '../support/staff.js';
+import { confirm, openOrder, panel, press, startAction } from '../support/staff.js';
 
 describe('The portal of a shop with a storefront and a warehouse', () => {
   before(function () {
@@ -62,6 +63,47 @@ describe('The portal of a shop with a storefront and a warehouse', () => {
     await admin.page.getByRole('button', { name: 'Mark as delivered…' }).click();
     await dialog.getByRole('button', { name: 'Mark as delivered' }).click();
     await page.getByRole('status', { name: 'Status' }).getByText('Delivered').waitFor();
+    expect(complaints).toEqual([]);
+  });
+
+  it('finds out whether orders were sent when the answers are lost, and keeps the postage of a parcel', async () => {
+    const { url } = await theShop(warehouseSettings);
+    const { place, reaching } = customerOf(url, 'thisisanadmintoken');
+    const items = [
+      { name: 'Mug', price: '9.00', quantity: 2 },
+      { name: 'Postage', price: '4.90', kind: 'shipping' },
+    ];
+    const placePaid = async () => reaching((await place({ items, customer: { id: 'ada' } })).id, 'confirmed');
+    const [scanned, chosen, partlySent] = await Promise.all([placePaid(), placePaid(), placePaid()]);
+    const { page, complaints } = await visit(url, desktop);
+    await signIn(page, 'admin', '/shop/to-send');
+    const scan = async (): Promise<void> => {
+      await page.getByLabel('Scan a packing slip').fill(orderName(scanned));
+      await page.keyboard.press('Enter');
+    };
+    // The scanner asks a second time by itself.
+    await loseAnswers(page, `**/${scanned.id}/send`, { count: 2 });
+    await scan();
+    await page.getByRole('log').getByText('It is not known whether').waitFor();
+    await scan();
+    await page.getByRole('log').getByText('for ada is sent.').waitFor();
+
+    await loseAnswers(page, `**/${chosen.id}/send`);
+    await page.getByLabel(`Choose ${orderName(chosen)}`).check();
+    await press(page, 'Mark 1 as sent…');
+    await press(page, 'Mark as sent');
+    await press(page, 'Try again');
+    await page.getByText('1 order is marked as sent.').waitFor();
+
+    await apiOf(url, 'thisisanadmintoken').call(`/api/orders/${partlySent.id}/parcels`, { lines: [{ line: 0, quantity: 1 }] });
+    await openOrder(page, partlySent);
+    await startAction(page, 'Cancel items…');
+    await press(page, 'Choose all');
+    await expect(page.getByLabel('Refund in EUR')).toHaveValue('9.00');
+    await loseAnswers(page, '**/cancellations');
+    await press(page, 'Cancel items');
+    await press(page, 'Try again');
+    await page.getByText('Cancelled: 1 × Mug.').waitFor();
     expect(complaints).toEqual([]);
   });
 

@@ -20,10 +20,10 @@ describe('The list of orders', () => {
       return posts === 4 ? route.abort() : route.continue();
     });
     await page.getByRole('button', { name: 'Add sample orders' }).click();
-    await page.getByText('5 sample orders are missing').waitFor();
+    await page.getByText('5 sample orders may be missing').waitFor();
     await page.getByRole('button', { name: 'Place the rest' }).click();
     await page.getByText('8 sample orders were placed.').waitFor();
-    await page.getByText('sample orders are missing').waitFor({ state: 'detached' });
+    await page.getByText('sample orders may be missing').waitFor({ state: 'detached' });
     await page.getByText('Cups and saucers').waitFor();
     await expect(titles()).toHaveCount(8);
     // oxlint-disable-next-line no-restricted-properties -- the read is repeated

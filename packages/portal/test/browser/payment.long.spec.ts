@@ -73,6 +73,17 @@ describe('Paying and cancelling in the portal', () => {
     await expect(page.getByRole('button', { name: 'Pay by card' })).toHaveCount(0);
   });
 
+  it('promises no refund when the shop cancels an unpaid order while the dialog is open', async () => {
+    const { page, url } = seen;
+    const id = await openUnpaid(page);
+    await page.getByRole('button', { name: 'Cancel order' }).click();
+    const dialog = page.getByRole('dialog');
+    await dialog.getByText('Nothing will be charged.').waitFor();
+    await fetch(`${url}/api/orders/${id}`, { method: 'DELETE', headers: { Authorization: 'Bearer thisisanadmintoken' } });
+    await dialog.getByText('This order is already cancelled.').waitFor();
+    await expect(dialog.getByRole('button', { name: 'Cancel order' })).toBeDisabled();
+  });
+
   it('charges the card less the voucher', async () => {
     const { page, url } = seen;
     const earning = await customerOf(url).place({ amount: '150.00', description: 'test earning' });

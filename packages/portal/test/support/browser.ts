@@ -160,6 +160,17 @@ export const goTo = async (page: Page, path: string, title: string): Promise<voi
   await expect(page.locator('h1')).toHaveText(title);
 };
 
+/** Lets the next changes at an address reach the server, and loses their answers: without a trace, or behind a proxy's `status`. */
+export const loseAnswers = async (page: Page, url: string, { count = 1, status = 0 } = {}): Promise<void> => {
+  let lost = 0;
+  await page.route(url, async (route) => {
+    if (route.request().method() === 'GET' || lost === count) return route.fallback();
+    lost += 1;
+    await expect(await route.fetch()).toBeOK();
+    return status ? route.fulfill({ status, body: '' }) : route.abort();
+  });
+};
+
 afterEach('close the pages', async () => {
   for (const context of (await browser)?.contexts() ?? []) if (context !== kept?.page.context()) await context.close();
 });

@@ -2,7 +2,7 @@ import type { ReactNode } from 'react';
 import { useCancelItems } from '../../api/fulfilment.js';
 import type { OpenerProps } from '../../components/dialog.js';
 import { cancellationText } from '../../format/cancellation.js';
-import { piecesText } from '../../format/pieces.js';
+import { piecesLeft, piecesText } from '../../format/pieces.js';
 import { orderName } from '../../format/words.js';
 import { Notice } from '../ops/parts.js';
 import type { PaidOrder } from '../payment-actions.js';
@@ -14,7 +14,8 @@ import { piecesRefund } from './pieces-refund.js';
 /** Removes pieces that will not be sent, such as sold-out ones, and refunds them. */
 export const CancelItems = ({ opener, ...current }: PaidOrder & OpenerProps): ReactNode => {
   const [{ order, payment }, onOpen] = useAsOpened(current);
-  const pieces = usePieces(piecesToCancel(order), 'none');
+  // Once a parcel has left, its postage is spent, so “Choose all” takes only goods.
+  const pieces = usePieces(piecesToCancel(order), 'none', order.parcels?.length ? piecesLeft(order) : undefined);
   const refund = piecesRefund(order, payment, pieces.lines);
   const isWhole = isWholeOrder(order, pieces.lines);
   return (

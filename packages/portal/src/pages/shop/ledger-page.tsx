@@ -97,7 +97,7 @@ const EntryTable = ({ entries }: { readonly entries: readonly LedgerEntry[] }): 
     <Paper withBorder style={{ overflow: 'hidden' }}>
       <Table aria-label="Ledger, oldest first" verticalSpacing="sm" horizontalSpacing="sm">
         <TableHead
-          head={['Movement', 'Order', ...(isNarrow ? [] : ['Transfer, or id at the payment gateway']), 'Amount']}
+          head={['Movement', ...(isNarrow ? [] : ['Order', 'Transfer, or id at the payment gateway']), 'Amount']}
           numeric={['Amount']}
         />
         <Table.Tbody>
@@ -108,10 +108,13 @@ const EntryTable = ({ entries }: { readonly entries: readonly LedgerEntry[] }): 
                 <Text size="xs" c="dimmed">
                   {dateAndTime(time)}
                 </Text>
+                {isNarrow && <OrderLink id={orderId} />}
               </Table.Td>
-              <Table.Td>
-                <OrderLink id={orderId} />
-              </Table.Td>
+              {!isNarrow && (
+                <Table.Td>
+                  <OrderLink id={orderId} />
+                </Table.Td>
+              )}
               {!isNarrow && (
                 <Table.Td c="dimmed" style={{ overflowWrap: 'anywhere' }}>
                   {reference ?? gatewayId ?? 'Outside the gateway'}

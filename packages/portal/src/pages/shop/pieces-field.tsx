@@ -11,12 +11,14 @@ interface Choice {
   readonly typed: Readonly<Record<number, string>>;
 }
 
-/** The pieces that the user has chosen from `available`. At first, and after `reset`, these are all of them or none. */
-export const usePieces = (available: readonly LineQuantity[], atFirst: Choice['start']) => {
+/** The pieces that the user has chosen from `available`. At first, and after `reset`, these are `all` or none. */
+export const usePieces = (available: readonly LineQuantity[], atFirst: Choice['start'], all = available) => {
   const [{ start, typed }, setChoice] = useState<Choice>({ start: atFirst, typed: {} });
+  const linesInAll = new Set(all.map(({ line }) => line));
   const rows = available.map(({ line, quantity: most }) => {
-    const text = typed[line] ?? (start === 'all' ? String(most) : '');
-    return { line, most, text, ...readPieces(text, most) };
+    const isInAll = linesInAll.has(line);
+    const text = typed[line] ?? (start === 'all' && isInAll ? String(most) : '');
+    return { line, most, text, isInAll, ...readPieces(text, most) };
   });
   const lines = rows.flatMap(({ line, value }) => (value ? [{ line, quantity: value }] : []));
   return {
@@ -37,7 +39,7 @@ interface PiecesFieldProps extends OrderProps {
 /** One number for each line. */
 export const PiecesField = ({ order, label, pieces, takesFocus = true }: PiecesFieldProps): ReactNode => {
   const id = useId();
-  const isAll = pieces.rows.every(({ value, most }) => value === most);
+  const isAll = pieces.rows.every(({ value, most, isInAll }) => !isInAll || value === most);
   return (
     <Stack role="group" aria-labelledby={id} gap="xs" mt="md" style={{ overflowWrap: 'anywhere' }}>
       <Group justify="space-between">
