@@ -5,7 +5,7 @@ import { Component, type ReactNode, StrictMode, Suspense } from 'react';
 import { createRoot } from 'react-dom/client';
 import { BrowserRouter, Navigate, Outlet, Route, Routes, useLocation } from 'react-router';
 import { isSessionEnded, isTransient, isUnknown, NetworkError } from './api/request.js';
-import { endSession, useSession, useUser } from './api/session.js';
+import { endSession, useOtherTabs, useSession, useUser } from './api/session.js';
 import { lazyPart } from './components/lazy-part.js';
 import { Message } from './components/message.js';
 import { Toasts } from './components/toasts.js';
@@ -23,7 +23,10 @@ const ShopPages = lazyPart(async () => (await import('./pages/shop/shop-pages.js
 const OpsPages = lazyPart(async () => (await import('./pages/ops/ops-pages.js')).OpsPages);
 const OpsConsole = lazyPart(async () => (await import('./pages/ops/ops-pages.js')).OpsConsole);
 
-const Pages = () => (useSession().mode === 'none' ? <OpsConsole /> : <PortalPages />);
+const Pages = () => {
+  useOtherTabs();
+  return useSession().mode === 'none' ? <OpsConsole /> : <PortalPages />;
+};
 
 const PortalPages = () => (
   <Routes>
@@ -51,7 +54,8 @@ const PortalPages = () => (
 const SignedIn = () => {
   const { user } = useSession();
   const { pathname, search } = useLocation();
-  if (user) return <Outlet />;
+  // The key discards what the previous user has typed or opened.
+  if (user) return <Outlet key={user.id} />;
   return <Navigate replace to={`/sign-in?${new URLSearchParams({ returnTo: pathname + search }).toString()}`} />;
 };
 
@@ -107,7 +111,8 @@ const queryClient: QueryClient = new QueryClient({
 const App = () => (
   <MantineProvider theme={theme} defaultColorScheme="auto" withCssVariables={false} withGlobalClasses={false}>
     <QueryClientProvider client={queryClient}>
-      <BrowserRouter>
+      {/* A filter that applies when its field is left must reach the page before the click that follows, such as on Export. */}
+      <BrowserRouter useTransitions={false}>
         <ErrorBoundary>
           <Suspense fallback={<Loader role="status" aria-label="Loading" display="block" mx="auto" mt="20vh" />}>
             <Pages />

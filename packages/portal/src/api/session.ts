@@ -1,13 +1,41 @@
 import type { SessionResponse } from '@ordermill/contracts';
 import { type QueryClient, queryOptions, useMutation, useQueryClient, useSuspenseQuery } from '@tanstack/react-query';
+import { useEffect } from 'react';
 import { toast } from '../components/toasts.js';
-import { isUnknown, queryOf, request } from './request.js';
+import { isUnknown, request } from './request.js';
 
 export const sessionKey = ['session'] as const;
 
-const sessionQuery = queryOptions({ ...queryOf<SessionResponse>(sessionKey, '/auth/session'), staleTime: Infinity });
+const sessionQuery = queryOptions({
+  queryKey: sessionKey,
+  queryFn: async ({ client, signal }): Promise<SessionResponse> => {
+    const session = await request<SessionResponse>('/auth/session', { signal });
+    const previous = client.getQueryData<SessionResponse>(sessionKey)?.user;
+    if (previous && previous.id !== session.user?.id) removeUserData(client);
+    return session;
+  },
+  staleTime: Infinity,
+});
+
+const removeUserData = (client: QueryClient): void =>
+  client.removeQueries({ predicate: ({ queryKey }) => queryKey[0] !== sessionKey[0] });
 
 export const useSession = (): SessionResponse => useSuspenseQuery(sessionQuery).data;
+
+/** All tabs share one session, so each tells the others who is signed in. */
+export const useOtherTabs = (): void => {
+  const client = useQueryClient();
+  const userId = useSession().user?.id ?? null;
+  useEffect(() => {
+    const tabs = new BroadcastChannel('ordermill-user');
+    tabs.addEventListener('message', ({ data }) => {
+      if (data !== userId) void client.invalidateQueries({ queryKey: sessionKey });
+    });
+    // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a BroadcastChannel has none
+    tabs.postMessage(userId);
+    return () => tabs.close();
+  }, [client, userId]);
+};
 
 let lastUser: SessionResponse['user'] = null;
 
@@ -59,7 +87,7 @@ export const endSession = (client: QueryClient): void => {
   const session = client.getQueryData<SessionResponse>(sessionKey);
   if (!session || session.mode === 'none') return; // the pages stay open, and would load removed data again and again
   client.setQueryData<SessionResponse>(sessionKey, { ...session, user: null });
-  client.removeQueries({ predicate: ({ queryKey }) => queryKey[0] !== sessionKey[0] });
+  removeUserData(client);
 };
 
 /** The address that starts the sign-in at the OpenID provider. */

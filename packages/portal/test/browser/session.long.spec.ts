@@ -1,5 +1,5 @@
-import { expect, signIn, visitEachTime } from '../support/browser.js';
-import { customerOf } from '../support/customer.js';
+import { expect, goTo, signIn, visitEachTime } from '../support/browser.js';
+import { apiOf, customerOf } from '../support/customer.js';
 
 describe('A session in the portal', () => {
   const seen = visitEachTime();
@@ -37,6 +37,23 @@ describe('A session in the portal', () => {
     await page.getByRole('heading', { name: 'Vouchers', exact: true }).waitFor();
     await page.goBack();
     await page.getByRole('heading', { name: 'Order not found' }).waitFor();
+  });
+
+  it('shows nothing of its user once another user has signed in, in another tab', async () => {
+    const { page, url } = seen;
+    const grant = { userId: 'demo', amount: '5.00', currency: 'CHF' };
+    const { code } = await apiOf(url, 'thisisanadmintoken').call<{ code: string }>('/api/vouchers', grant);
+    await signIn(page, 'demo', '/vouchers');
+    await page.getByText(code).waitFor();
+    await goTo(page, '/orders', 'Orders');
+    const other = await page.context().newPage();
+    await signIn(other, 'ann');
+    await other.close();
+    await page.getByRole('button', { name: 'Account of ann' }).waitFor();
+    // Without an answer, the page can only show what it has kept.
+    await page.route('**/api/vouchers*', () => undefined);
+    await goTo(page, '/vouchers', 'Vouchers');
+    await page.getByRole('status', { name: 'Loading your vouchers' }).waitFor();
   });
 
   it('is used by the API reference', async () => {

@@ -1,7 +1,9 @@
 import { type OrderResponse, placeOrderBody } from '@ordermill/contracts';
 import { expect } from 'chai';
 import {
+  adoptCustomer,
   buildDraft,
+  changeEmail,
   checkEntry,
   emptyAddress,
   emptyEntry,
@@ -18,6 +20,26 @@ const entryWith = (...items: readonly Partial<ItemEntry>[]): OrderEntry => ({
   ...emptyEntry('EUR'),
   customer: { id: '', name: 'Ada Example', email: '' },
   items: items.map((item, key) => ({ ...emptyItem(key), name: 'Mug', ...item })),
+});
+
+describe('The customer of an earlier order', () => {
+  const shippingAddress = { name: 'Ada', line1: 'Old Street 1', city: 'Leeds', country: 'GB' };
+  const earlier = { userId: 'ada', customer: { name: 'Ada', email: 'ada@example.org' }, shippingAddress } as OrderResponse;
+
+  it('leaves the form again when the email changes', () => {
+    const adopted = adoptCustomer(emptyEntry('EUR'), earlier);
+    expect([adopted.customer.id, adopted.shippingAddress.line1]).to.deep.equal(['ada', 'Old Street 1']);
+    expect(changeEmail(adopted, 'ben@example.org')).to.deep.include({
+      customer: { id: '', name: '', email: 'ben@example.org' },
+      shippingAddress: emptyAddress,
+    });
+  });
+
+  it('never replaces or removes a typed address', () => {
+    const typed = { ...emptyAddress, line1: 'New Street 2' };
+    const adopted = adoptCustomer({ ...emptyEntry('EUR'), shippingAddress: typed }, earlier);
+    expect(changeEmail(adopted, 'ben@example.org').shippingAddress).to.deep.equal(typed);
+  });
 });
 
 describe('An order that an admin enters', () => {

@@ -1,5 +1,5 @@
 import { Alert, Anchor, Box, Button, Group, Skeleton, Stack, Text } from '@mantine/core';
-import { useDebouncedValue } from '@mantine/hooks';
+import { useDebouncedValue, useWindowEvent } from '@mantine/hooks';
 import type { OrderResponse } from '@ordermill/contracts';
 import { useQuery } from '@tanstack/react-query';
 import { type KeyboardEvent, type ReactNode, type SyntheticEvent, useEffect, useRef, useState } from 'react';
@@ -21,13 +21,15 @@ import { addressFields } from './change-address.js';
 import { type Field, FieldInput, RequiredLegend } from './form-dialog.js';
 import { MetadataFields } from './metadata-fields.js';
 import {
+  adoptCustomer,
   buildDraft,
+  changeEmail,
   checkEntry,
-  copyRecipient,
   emptyAddress,
   emptyEntry,
   emptyItem,
   entryTotal,
+  isEmptyAddress,
   type ItemEntry,
   type ItemKind,
   itemKinds,
@@ -88,6 +90,7 @@ interface PartProps {
 
 const OrderForm = ({ start }: { readonly start: OrderEntry }): ReactNode => {
   const [entry, setEntry] = useState(start);
+  const [isEdited, setEdited] = useState(false);
   const [attempts, setAttempts] = useState(0);
   const placing = usePlaceOrder();
   const navigate = useNavigate();
@@ -95,6 +98,10 @@ const OrderForm = ({ start }: { readonly start: OrderEntry }): ReactNode => {
   const problems = attempts > 0 ? checkEntry(entry) : {};
   const refused = placing.error instanceof ApiProblem ? placing.error.fields : {};
 
+  useLeaveQuestion(
+    isEdited,
+    isUnknown(placing.error) ? 'This order may have been placed. Leave without finding out?' : 'Leave, and discard this order?',
+  );
   useEffect(() => {
     if (attempts > 0 || placing.error) form.current?.querySelector<HTMLElement>('[aria-invalid=true]')?.focus();
   }, [attempts, placing.error]);
@@ -116,7 +123,10 @@ const OrderForm = ({ start }: { readonly start: OrderEntry }): ReactNode => {
   };
   const part: PartProps = {
     entry,
-    change: (change) => setEntry({ ...entry, ...change }),
+    change: (change) => {
+      setEntry({ ...entry, ...change });
+      setEdited(true);
+    },
     errorAt: (path, label) => problems[path] ?? (refused[path] && `${label} ${refused[path]}`),
   };
   if (isUnknown(placing.error)) return <NoAnswer action={placing} onRetry={place} />;
@@ -151,6 +161,21 @@ const OrderForm = ({ start }: { readonly start: OrderEntry }): ReactNode => {
   );
 };
 
+/** Asks before the user leaves the page. Redirects replace the page, as after placing the order, and need no question. */
+const useLeaveQuestion = (isNeeded: boolean, question: string): void => {
+  useWindowEvent('beforeunload', (event) => isNeeded && event.preventDefault());
+  useEffect(() => {
+    if (!isNeeded || !('navigation' in window)) return undefined;
+    const ask = (event: NavigateEvent): void => {
+      const isLeaving =
+        event.cancelable && event.destination.sameDocument && !event.hashChange && event.navigationType !== 'replace';
+      if (isLeaving && !window.confirm(question)) event.preventDefault();
+    };
+    window.navigation.addEventListener('navigate', ask);
+    return () => window.navigation.removeEventListener('navigate', ask);
+  }, [isNeeded, question]);
+};
+
 /** A scanner ends an SKU with Enter, and on a phone people press it to close the keyboard. Neither should place the order. */
 const ignoreEnterInFields = (event: KeyboardEvent): void => {
   if (event.key === 'Enter' && event.target instanceof HTMLInputElement) event.preventDefault();
@@ -181,7 +206,8 @@ const customerFields = (isNew: boolean): readonly Field<keyof OrderEntry['custom
   { name: 'id', label: 'Customer id', description: 'As on their earlier orders. Leave it empty for a new customer.' },
 ];
 
-const CustomerFields = ({ entry: { customer }, change, errorAt }: PartProps): ReactNode => {
+const CustomerFields = ({ entry, change, errorAt }: PartProps): ReactNode => {
+  const { customer, shippingAddress } = entry;
   const earlier = useEarlierOrder(customer.email);
   return (
     <Panel title="Customer">
@@ -191,14 +217,16 @@ const CustomerFields = ({ entry: { customer }, change, errorAt }: PartProps): Re
           fields={customerFields(customer.id.trim() === '')}
           values={customer}
           errorAt={errorAt}
-          onChange={(name, text) => change({ customer: { ...customer, [name]: text } })}
+          onChange={(name, text) =>
+            change(name === 'email' ? changeEmail(entry, text) : { customer: { ...customer, [name]: text } })
+          }
         />
       </Group>
-      {earlier && customer.id.trim() === '' && (
+      {earlier && earlier.userId !== customer.id.trim() && (
         <Group role="status" gap="xs" mt="sm">
           <Text size="sm">{customerName(earlier)} has ordered with this email.</Text>
-          <Button variant="light" size="compact-sm" onClick={() => change(copyRecipient(earlier))}>
-            Use their id and address
+          <Button variant="light" size="compact-sm" onClick={() => change(adoptCustomer(entry, earlier))}>
+            {isEmptyAddress(shippingAddress) ? 'Use their id and address' : 'Use their id'}
           </Button>
         </Group>
       )}
@@ -210,7 +238,7 @@ const CustomerFields = ({ entry: { customer }, change, errorAt }: PartProps): Re
 const useEarlierOrder = (typed: string): OrderResponse | undefined => {
   const [email] = useDebouncedValue(typed.trim().toLowerCase(), 300);
   const { data } = useQuery({ ...shopOrdersQuery({ search: email }), enabled: email.includes('@'), refetchInterval: false });
-  return data?.data.find(({ customer }) => customer?.email?.toLowerCase() === email);
+  return data?.data.find(({ customer }) => customer?.email?.toLowerCase() === typed.trim().toLowerCase());
 };
 
 const AddressFields = (part: PartProps): ReactNode => (

@@ -56,7 +56,11 @@ export interface OrderEntry {
   readonly paymentMode: OrderDraft['paymentMode'];
   /** The id of the order that this order replaces. */
   readonly replaces?: string;
+  /** What was copied from an earlier order with the customer's email. */
+  readonly copied?: Recipient | undefined;
 }
+
+type Recipient = Pick<OrderEntry, 'customer' | 'shippingAddress' | 'billingAddress'>;
 
 export const emptyItem = (key: number): ItemEntry => ({
   key,
@@ -80,13 +84,38 @@ export const emptyEntry = (currency: string): OrderEntry => ({
 });
 
 /** The customer and the addresses of an earlier order. */
-export const copyRecipient = (order: OrderResponse): Pick<OrderEntry, 'customer' | 'shippingAddress' | 'billingAddress'> => {
+const copyRecipient = (order: OrderResponse): Recipient => {
   const { userId, customer, shippingAddress, billingAddress } = order;
   const name = oneLine(customer?.name ?? shippingAddress?.name ?? billingAddress?.name);
   return {
     customer: { id: userId, name, email: customer?.email ?? '' },
     shippingAddress: shippingAddress ? copyAddress(shippingAddress) : emptyAddress,
     billingAddress: billingAddress ? copyAddress(billingAddress) : null,
+  };
+};
+
+/** Takes the customer's id from an earlier order, and the name and addresses unless the admin has typed them. */
+export const adoptCustomer = (entry: OrderEntry, earlier: OrderResponse): OrderEntry => {
+  const copied = copyRecipient(earlier);
+  return {
+    ...entry,
+    copied,
+    customer: { ...copied.customer, name: entry.customer.name.trim() || copied.customer.name },
+    shippingAddress: isEmptyAddress(entry.shippingAddress) ? copied.shippingAddress : entry.shippingAddress,
+    billingAddress: entry.billingAddress ?? copied.billingAddress,
+  };
+};
+
+/** Another email may be another person's, so what was copied for the previous email goes, unless the admin has edited it. */
+export const changeEmail = (entry: OrderEntry, email: string): OrderEntry => {
+  const { customer, shippingAddress, billingAddress, copied } = entry;
+  const keepIfTyped = (field: 'id' | 'name'): string => (customer[field] === copied?.customer[field] ? '' : customer[field]);
+  return {
+    ...entry,
+    copied: undefined,
+    customer: { id: keepIfTyped('id'), name: keepIfTyped('name'), email },
+    shippingAddress: shippingAddress === copied?.shippingAddress ? emptyAddress : shippingAddress,
+    billingAddress: billingAddress === copied?.billingAddress ? null : billingAddress,
   };
 };
 
@@ -154,9 +183,11 @@ export const entryTotal = ({ items, currency }: OrderEntry): string | null => {
 
 const isBlank = (text: string): boolean => text.trim() === '';
 
+export const isEmptyAddress = (address: AddressEntry): boolean => Object.values(address).every(isBlank);
+
 /** An empty address is left out, and an address without a name gets the customer's name. */
 const buildAddress = (address: AddressEntry | null, customerName: string): AddressEntry | null => {
-  if (!address || Object.values(address).every(isBlank)) return null;
+  if (!address || isEmptyAddress(address)) return null;
   return isBlank(address.name) ? { ...address, name: customerName } : address;
 };
 
