@@ -1,8 +1,10 @@
 import type { SystemProblem } from '@ordermill/contracts/library';
 import { decodeEnvelope } from '@ordermill/eventing/internal';
 import type { AppMiddleware } from '@ordermill/http-kit';
+import type { AuditRow } from './database/audit-log.js';
 import type { ServiceDatabase } from './database/service-database.js';
 import type { DeadLetters } from './dead-letters/dead-letters.js';
+import type { Cursor } from './http/paging.js';
 import type { LossChecker } from './lost-events/loss-checker.js';
 import type { Broker } from './queues/broker.js';
 
@@ -27,6 +29,10 @@ export interface KnownEvent {
 export interface Application {
   /** The subject that a short name stands for. */
   subjectOf(name: string): Promise<string | undefined>;
+  /** The subjects of these events, as far as this database can look them up by id. */
+  subjectsOf(database: ServiceDatabase, eventIds: readonly string[]): Promise<readonly { id: string; subject: string }[]>;
+  /** Actions of operators that a service records outside the audit log's table, newest first. */
+  actionsOf(database: ServiceDatabase, limit: number, after: Cursor | undefined): Promise<readonly AuditRow[]>;
   /** The order that these events are about. */
   orderIn(events: readonly KnownEvent[]): object | null;
   /** Services that receive a type, also if they have not recorded their consumers. */
@@ -51,6 +57,8 @@ export interface Application {
 /** Services of which nothing else is known. No name and no type is special. */
 export const anyApplication: Application = {
   subjectOf: () => Promise.resolve(undefined),
+  subjectsOf: () => Promise.resolve([]),
+  actionsOf: () => Promise.resolve([]),
   orderIn: () => null,
   recipientsOf: () => [],
   isInternal: () => false,

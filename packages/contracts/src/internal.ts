@@ -19,7 +19,7 @@ export {
 export { manualRefund, paymentOperations, stoppedRefundOperations, stripeOperations, surplusOperations } from './api/payments.js';
 export { orderPolicyOperations, paymentPolicyOperations } from './api/policies.js';
 export { apiKeyName, apiKeyPrefix, userIdPrefixes } from './api/shop.js';
-export { userOperations } from './api/users.js';
+export { type ErasureCheck, userOperations } from './api/users.js';
 export { cleanVoucherCode, voucherCalls, voucherOperations, voucherReportOperations } from './api/vouchers.js';
 export { approvalEventsOf } from './events/approval.js';
 export type { ConsumedBy } from './events/catalog.js';

@@ -12,7 +12,7 @@ import {
 } from '@ordermill/eventing/internal';
 import { DomainError } from '@ordermill/kernel';
 import type { Application } from '../application.js';
-import type { AuditRow } from '../database/audit-log.js';
+import { type AuditRow, changeAndRecord } from '../database/audit-log.js';
 import type { ServiceDatabase } from '../database/service-database.js';
 import { findByName } from '../database/services.js';
 import { serviceOf } from '../dead-letters/dead-letters.js';
@@ -35,8 +35,6 @@ export const readSchedules = async (database: ServiceDatabase): Promise<readonly
     paused: pauses.some((pause) => pause.consumer === consumer),
   }));
 };
-
-type Entry = Pick<AuditRow, 'actor' | 'action'> & { readonly target: string; readonly eventType?: string };
 
 /** Pauses consumers, runs schedules and timers, and cancels jobs. A change and its entry in the audit log commit together. */
 export class Controls {
@@ -135,18 +133,6 @@ export class Controls {
   }
 }
 
-/** Runs `act` in a transaction. If it resolves with true, which means that it changed something, the entry is added to the audit log. */
-export const changeAndRecord = (
-  database: ServiceDatabase,
-  entry: Entry,
-  act: (tx: Queryable) => Promise<boolean>,
-): Promise<boolean> =>
-  database.transaction(async (tx) => {
-    if (!(await act(tx))) return false;
-    await database.record([{ at: new Date(), letterId: '', eventId: null, eventType: null, ...entry }], tx);
-    return true;
-  });
-
 /**
  * Whether a saga depends on the timer: it is the saga's deadline, or it offers the saga an event that arrived too early. The timer of an
  * operator's request to fail a saga is not among them, so that request can be cancelled.
@@ -158,7 +144,7 @@ const isOfSaga = (consumer: string, key: string): boolean =>
  * A protected timer must never be cancelled, and may be run only if it is due or has failed, which shows that it was due once. The row stays
  * locked, so that the service cannot set the timer to a later time before it is run.
  */
-const expectHarmless = async (tx: Queryable, action: Entry['action'], service: string, key: string): Promise<void> => {
+const expectHarmless = async (tx: Queryable, action: AuditRow['action'], service: string, key: string): Promise<void> => {
   const [timer] = await tx.query<{ early: boolean }>({
     text: `select due > now() and not ${hasFailed} as early from eventing.timers where key = $1 and service = $2 for update`,
     values: [key, service],

@@ -2,10 +2,10 @@ import type { Page, SagaCount, SagaResponse, SagaSummary } from '@ordermill/cont
 import { InvalidValue } from '@ordermill/eventing';
 import { countSagas, listSagas, readSaga, requestSagaFailure } from '@ordermill/eventing/internal';
 import { DomainError, invalidField } from '@ordermill/kernel';
+import { changeAndRecord } from '../database/audit-log.js';
 import type { ServiceDatabase } from '../database/service-database.js';
 import { findByName } from '../database/services.js';
 import { serviceOf } from '../dead-letters/dead-letters.js';
-import { changeAndRecord } from './controls.js';
 
 export const readSagaCounts = (database: ServiceDatabase): Promise<readonly SagaCount[]> =>
   countSagas(database, database.service);

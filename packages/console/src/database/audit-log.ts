@@ -11,7 +11,7 @@ export type AuditRow = Dated<AuditEntry, 'at'>;
 //
 //   shipping.labels.UUID    an action on this dead letter
 //   shipping.               an action on a refused event, which has no dead letter
-//   shipping:TARGET         an action on a consumer, schedule or timer
+//   shipping:TARGET         an action on a consumer, schedule, timer or projection
 const ofItsLetters = `starts_with(letter_id, $1 || '.')`;
 const ofItsControls = `starts_with(letter_id, $1 || ':')`;
 const auditColumns = `id, $1::text as service, at, actor, action, event_id as "eventId", event_type as "eventType",
@@ -43,6 +43,16 @@ export const readAuditOf = async (database: Tables, eventIds: readonly string[])
   });
   return rows.map(toAuditRow);
 };
+
+type Entry = Pick<AuditRow, 'actor' | 'action'> & { readonly target: string; readonly eventType?: string };
+
+/** Runs `act` in a transaction. If it resolves with true, which means that it changed something, the entry is added to the audit log. */
+export const changeAndRecord = (database: Tables, entry: Entry, act: (tx: Queryable) => Promise<boolean>): Promise<boolean> =>
+  database.transaction(async (tx) => {
+    if (!(await act(tx))) return false;
+    await recordActions(database, [{ at: new Date(), letterId: '', eventId: null, eventType: null, ...entry }], tx);
+    return true;
+  });
 
 /** Resolves with the ids of the entries. If the action has a transaction, pass it as `tx`, and otherwise the database. */
 export const recordActions = async (

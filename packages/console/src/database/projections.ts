@@ -2,6 +2,7 @@
 import type { ProjectionResponse } from '@ordermill/contracts/library';
 import { DomainError } from '@ordermill/kernel';
 import { v7 as uuid } from 'uuid';
+import { changeAndRecord } from './audit-log.js';
 import { isOwner, type Tables } from './tables.js';
 
 export const readProjections = async (database: Tables): Promise<ProjectionResponse[]> => {
@@ -27,13 +28,16 @@ export const readRunningRebuilds = async (database: Tables): Promise<readonly st
 /** Requests a rebuild, unless one is running. The service runs it. */
 export const requestRebuild = async (database: Tables, name: string, requestedBy: string): Promise<ProjectionResponse> => {
   await findProjection(database, name);
-  await database.query({
-    text: `insert into eventing.rebuilds as known (projection, id, status, requested_by) values ($1, $2, 'waiting', $3)
+  await changeAndRecord(database, { actor: requestedBy, action: 'rebuild', target: name }, async (tx) => {
+    const requested = await tx.query({
+      text: `insert into eventing.rebuilds as known (projection, id, status, requested_by) values ($1, $2, 'waiting', $3)
              on conflict (projection) do update set id = excluded.id, status = 'waiting', requested_by = excluded.requested_by,
                requested_at = now(), started_at = null, finished_at = null, built_to = '', followed = null,
                events_read = 0, events_total = 0, streams = 0, working_ms = 0, error = null
-             where known.finished_at is not null`,
-    values: [name, uuid(), requestedBy],
+             where known.finished_at is not null returning 1`,
+      values: [name, uuid(), requestedBy],
+    });
+    return requested.length > 0;
   });
   const projection = await findProjection(database, name);
   if (projection.rebuild?.status === 'cancelling')
@@ -41,14 +45,16 @@ export const requestRebuild = async (database: Tables, name: string, requestedBy
   return projection;
 };
 
-export const cancelRebuild = async (database: Tables, name: string): Promise<ProjectionResponse> => {
+export const cancelRebuild = async (database: Tables, name: string, actor: string): Promise<ProjectionResponse> => {
   await findProjection(database, name);
-  const cancelled = await database.query({
-    text: `update eventing.rebuilds set status = 'cancelling' where projection = $1 and finished_at is null returning 1`,
-    values: [name],
+  const isCancelled = await changeAndRecord(database, { actor, action: 'cancel-rebuild', target: name }, async (tx) => {
+    const cancelled = await tx.query({
+      text: `update eventing.rebuilds set status = 'cancelling' where projection = $1 and finished_at is null returning 1`,
+      values: [name],
+    });
+    return cancelled.length > 0;
   });
-  if (cancelled.length === 0)
-    throw new DomainError('conflict', 'rebuild_not_running', 'No rebuild of this projection is running.');
+  if (!isCancelled) throw new DomainError('conflict', 'rebuild_not_running', 'No rebuild of this projection is running.');
   return findProjection(database, name);
 };
 

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ProjectionResponse, RelayResponse } from '@ordermill/contracts/library';
+import type { RelayResponse } from '@ordermill/contracts/library';
 import {
   listPauses,
   minSchemaVersion,
@@ -10,11 +10,10 @@ import {
   type Statement,
 } from '@ordermill/eventing/internal';
 import type pg from 'pg';
-import type { Cursor } from '../http/paging.js';
-import { type AuditRow, readAudit, readAuditOf, recordActions } from './audit-log.js';
+import { type AuditRow, readAuditOf, recordActions } from './audit-log.js';
 import { ConnectionPool } from './connection-pool.js';
 import { codeOf, missingTable, OutdatedSchema, throwExplained, throwUnreachable, withoutTable } from './errors.js';
-import { cancelRebuild, readProjections, readRunningRebuilds, requestRebuild } from './projections.js';
+import { readRunningRebuilds } from './projections.js';
 import { archiveService, isOfService } from './tables.js';
 
 /** A consumer as it recorded itself at its last start. */
@@ -210,10 +209,6 @@ export class ServiceDatabase implements Queryable {
     return { ...after, moving, late: !moving };
   }
 
-  audit(limit: number, after: Cursor | undefined): Promise<AuditRow[]> {
-    return readAudit(this, limit, after);
-  }
-
   auditOf(eventIds: readonly string[]): Promise<AuditRow[]> {
     return readAuditOf(this, eventIds);
   }
@@ -222,20 +217,8 @@ export class ServiceDatabase implements Queryable {
     return recordActions(this, entries, tx);
   }
 
-  projections(): Promise<ProjectionResponse[]> {
-    return readProjections(this);
-  }
-
   runningRebuilds(): Promise<readonly string[]> {
     return readRunningRebuilds(this);
-  }
-
-  requestRebuild(name: string, requestedBy: string): Promise<ProjectionResponse> {
-    return requestRebuild(this, name, requestedBy);
-  }
-
-  cancelRebuild(name: string): Promise<ProjectionResponse> {
-    return cancelRebuild(this, name);
   }
 
   private async connect(): Promise<pg.PoolClient> {

@@ -10,6 +10,7 @@ export interface Tables {
   readonly service: string;
   readonly query: Query;
   readonly queryOptional: Query;
+  transaction<Result>(work: (tx: { readonly query: Query }) => Promise<Result>): Promise<Result>;
   isShared(): Promise<boolean>;
 }
 

@@ -19,7 +19,7 @@ export const buildMatcher = (conditions: Conditions): ((letter: DeadLetter) => b
     (after === undefined || letter.failedAt >= after) &&
     (error === undefined || containsInAnyCase(letter.error, error)) &&
     (cause === undefined || causeOf(letter.error) === cause) &&
-    (text === undefined || containsInAnyCase(Buffer.from(letter.body).toString(), text));
+    (text === undefined || hasNumber(letter, text) || containsInAnyCase(Buffer.from(letter.body).toString(), text));
 };
 
 /** Masks quoted values and words with digits, so that `Order 4711 has no item "A"` and `Order 4712 has no item "B"` have the same cause. */
@@ -28,6 +28,10 @@ export const causeOf = (error: string): string =>
 
 /** Subjects are case-sensitive, but an operator may type a UUID in capitals. */
 const hasSubject = (letter: DeadLetter, subject: string): boolean =>
-  letter.subject === subject || (isUuid(subject) && letter.subject === subject.toLowerCase());
+  letter.subject === subject || (isUuid(subject) && letter.subject === subject.toLowerCase()) || hasNumber(letter, subject);
+
+/** Lists show the id of an order by its last eight digits, as in `#CBF837C7`. */
+const hasNumber = ({ subject }: DeadLetter, name: string): boolean =>
+  subject !== null && isUuid(subject) && name.toLowerCase() === `#${subject.slice(-8)}`;
 
 const containsInAnyCase = (whole: string, part: string): boolean => whole.toLowerCase().includes(part.toLowerCase());

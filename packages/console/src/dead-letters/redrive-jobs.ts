@@ -84,6 +84,8 @@ class Job {
   sending = Promise.resolve();
   private readonly ending = new AbortController();
   private readonly sentMessages = new Set<string>();
+  /** A message stays in this set when its new dead letter is discarded or redriven. */
+  private readonly failedMessages = new Set<string>();
   private recountedAt = 0;
 
   constructor(
@@ -109,11 +111,7 @@ class Job {
 
   async recountFailedAgain(): Promise<void> {
     this.recountedAt = Date.now();
-    let failedAgain = 0;
-    const unavailable = await this.actions.read(this.selection.service, {}, (letter) => {
-      if (this.hasFailedAgain(letter)) failedAgain += 1;
-    });
-    if (unavailable.length === 0 || failedAgain > this.state.failedAgain) this.state = { ...this.state, failedAgain };
+    await this.actions.read(this.selection.service, {}, (letter) => this.countIfFailedAgain(letter));
   }
 
   private async sendAll(): Promise<void> {
@@ -136,21 +134,20 @@ class Job {
 
   /** Choosing a batch reads all dead letters anyway, so the same pass counts those that failed again. */
   private async sendBatch(): Promise<RedriveManyResponse> {
-    let failedAgain = 0;
     const batch = await this.actions.redriveMany({ ...this.selection, dryRun: false }, this.state.actor, {
-      onLetter: (letter) => {
-        if (this.hasFailedAgain(letter)) failedAgain += 1;
-      },
+      onLetter: (letter) => this.countIfFailedAgain(letter),
       onChosen: (letters) => {
         for (const letter of letters) this.sentMessages.add(identifyMessage(letter));
       },
     });
-    this.state = { ...this.state, sent: this.state.sent + batch.redriven, failedAgain, error: describeProblem(batch) };
+    this.state = { ...this.state, sent: this.state.sent + batch.redriven, error: describeProblem(batch) };
     return batch;
   }
 
-  private hasFailedAgain(letter: DeadLetter): boolean {
-    return letter.failedAt >= new Date(this.state.startedAt) && this.sentMessages.has(identifyMessage(letter));
+  private countIfFailedAgain(letter: DeadLetter): void {
+    if (letter.failedAt < new Date(this.state.startedAt) || !this.sentMessages.has(identifyMessage(letter))) return;
+    this.failedMessages.add(`${letter.service} ${identifyMessage(letter)}`);
+    this.state = { ...this.state, failedAgain: this.failedMessages.size };
   }
 }
 

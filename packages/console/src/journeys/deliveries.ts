@@ -28,6 +28,7 @@ export interface Evidence {
   readonly consumers: readonly KnownConsumer[];
   readonly handled: readonly Handled[];
   readonly running: readonly Pick<Handled, 'consumer' | 'id'>[];
+  readonly lost: readonly Pick<Handled, 'consumer' | 'id'>[];
   readonly deadLetters: readonly DeadLetterSummary[];
   readonly audit: readonly AuditRow[];
   /** Services delete the record of a handled event after this time. */
@@ -73,6 +74,8 @@ const describeDelivery = (event: StoredEvent, consumer: string, evidence: Eviden
 
   if (!evidence.fullyReadServices.includes(serviceOf(consumer))) return { ...blank, status: 'unknown' };
   if (isDiscarded(event.id, consumer, evidence.audit)) return { ...blank, status: 'discarded' };
+  const isLost = evidence.lost.some((each) => each.consumer === consumer && each.id === event.id);
+  if (isLost) return { ...blank, status: 'waiting', lost: true };
   const isForgotten = !application.remembersAll(consumer) && Date.parse(event.time) < Date.now() - evidence.inboxMs;
   return { ...blank, status: isForgotten ? 'forgotten' : 'waiting' };
 };

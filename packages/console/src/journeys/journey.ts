@@ -7,10 +7,16 @@ import type { KnownConsumer, ServiceDatabase } from '../database/service-databas
 import { noAnswerFrom } from '../database/services.js';
 import { type DeadLetters, type DeadLetterSummary, readLetters, serviceOf, summaryOf } from '../dead-letters/dead-letters.js';
 import { withErrors } from '../dead-letters/letter-errors.js';
+import { readLostAmong } from '../lost-events/findings.js';
+import type { LossChecker } from '../lost-events/loss-checker.js';
 import { findRetries } from '../retries/list.js';
 import type { Retry } from '../retries/stores.js';
 import { type Delivery, type Evidence, listDeliveries, readHandled, readRunning } from './deliveries.js';
 import { findFlow, type Flow, readEvents, type StoredEvent } from './flows.js';
+
+interface JourneySources extends Sources {
+  readonly checker: LossChecker;
+}
 
 /** What one service knows about a subject, or a flow. */
 interface Part {
@@ -25,7 +31,11 @@ interface Part {
 }
 
 /** Finds everything that happened to the subject or the flow that an operator has named. Throws `order_not_found`. */
-export const findJourney = async (given: string, sources: Sources, application: Application): ReturnType<typeof readJourney> => {
+export const findJourney = async (
+  given: string,
+  sources: JourneySources,
+  application: Application,
+): ReturnType<typeof readJourney> => {
   let lastFailure: unknown;
   for await (const flow of interpretName(given, sources, application)) {
     try {
@@ -53,7 +63,7 @@ async function* interpretName(given: string, { databases }: Sources, application
 }
 
 /** Collects events from the logs of all services, and finds out who has handled each. */
-const readJourney = async (flow: Flow, sources: Sources, application: Application) => {
+const readJourney = async (flow: Flow, sources: JourneySources, application: Application) => {
   const parts = await readParts(flow, sources);
   const reachable = parts.map(({ database }) => database);
   const complete = new Set(parts.filter(({ hasAllLetters }) => hasAllLetters).map(({ database }) => database));
@@ -93,7 +103,7 @@ const readJourney = async (flow: Flow, sources: Sources, application: Applicatio
 const readEvidence = async (
   events: readonly StoredEvent[],
   parts: readonly Part[],
-  { databases, inboxMs }: Sources,
+  { databases, inboxMs, checker }: JourneySources,
 ): Promise<Evidence> => {
   const readFromAll = async <Row>(read: (database: ServiceDatabase) => Promise<readonly Row[]>): Promise<readonly Row[]> =>
     (await Promise.all(parts.map(({ database }) => read(database)))).flat();
@@ -105,6 +115,7 @@ const readEvidence = async (
     deadLetters: parts.flatMap(({ deadLetters }) => deadLetters),
     handled: await readFromAll((database) => readHandled(database, events)),
     running: await readFromAll((database) => readRunning(database, events)),
+    lost: await readFromAll((database) => readLostAmong(checker, database, events)),
     audit: await readFromAll(async (database) => withErrors(database, await database.auditOf(eventIds))),
     inboxMs,
   };

@@ -86,6 +86,20 @@ const readOldest = async ({ store, publisher, lost }: Finding, limit: number): P
   }));
 };
 
+/** Finds the lost events that have the time of one of `events`, for the consumers of one service. Resent events are on their way again. */
+export const readLostAmong = async (checker: LossChecker, database: ServiceDatabase, events: readonly { time: string }[]) => {
+  const times = events.map(({ time }) => Date.parse(time));
+  const isCandidate = ({ state, time }: Entry): boolean => state === 'lost' && times.some((each) => Math.abs(each - time) < 2);
+  const found: LostEvent[] = [];
+  for (const store of await checker.storesOf(database))
+    for (const finding of findingsIn(store, (await store.load()).account, checker.options.databases)) {
+      const lost = finding.lost.filter(isCandidate);
+      // A publisher that is down is already named as unavailable.
+      if (lost.length > 0) found.push(...(await readOldest({ ...finding, lost }, lost.length).catch(() => [])));
+    }
+  return found.map(({ consumer, eventId }) => ({ consumer, id: eventId }));
+};
+
 /** The problems that the records of one service's consumers show. */
 export const readLossProblems = async (checker: LossChecker, database: ServiceDatabase): Promise<readonly SystemProblem[]> => {
   const problems: SystemProblem[] = [];

@@ -2,7 +2,8 @@ import { systemOperations, uuidRegex } from '@ordermill/contracts/library';
 import { invalidField } from '@ordermill/kernel';
 import type { Application } from '../application.js';
 import { readTimers, readTimerTotals, timerName } from '../consumers/timers.js';
-import { projectionNotFound } from '../database/projections.js';
+import { type AuditRow, readAudit } from '../database/audit-log.js';
+import { cancelRebuild, projectionNotFound, readProjections, requestRebuild } from '../database/projections.js';
 import type { ServiceDatabase } from '../database/service-database.js';
 import { databasesOf, listFrom, noAnswerFrom, readAll } from '../database/services.js';
 import { pageOf, parseCursor } from '../http/paging.js';
@@ -58,29 +59,40 @@ export const systemRoutes = (
     },
     listAudit: async ({ query: { service, limit, cursor } }) => {
       const after = parseCursor(cursor, uuidRegex);
-      const { results, unavailable } = await readAll(databasesOf(databases, service), (database) =>
-        database.audit(limit + 1, after),
-      );
+      const { results, unavailable } = await readAll(databasesOf(databases, service), async (database) => [
+        ...(await readAudit(database, limit + 1, after)),
+        ...(await application.actionsOf(database, limit + 1, after)),
+      ]);
       const entries = results.flat().toSorted((a, b) => b.at.getTime() - a.at.getTime() || (a.id < b.id ? 1 : -1));
-      return { ...pageOf(entries, limit, ({ at, id }) => ({ time: at, key: id })), unavailable };
+      const page = pageOf(entries, limit, ({ at, id }) => ({ time: at, key: id }));
+      const reachable = databases.filter((database) => !unavailable.includes(database.service));
+      return { ...page, data: await addSubjects(page.data, reachable, application), unavailable };
     },
-    listProjections: ({ query }) => listFrom(databases, query, (database) => database.projections()),
+    listProjections: ({ query }) => listFrom(databases, query, readProjections),
     rebuildProjection: async ({ params, query, user }) => {
       const database = await findProjectionOwner(databasesOf(databases, query.service), params.name);
-      return database.requestRebuild(params.name, user.userId);
+      return requestRebuild(database, params.name, user.userId);
     },
-    cancelRebuild: async ({ params, query }) => {
+    cancelRebuild: async ({ params, query, user }) => {
       const database = await findProjectionOwner(databasesOf(databases, query.service), params.name);
-      return database.cancelRebuild(params.name);
+      return cancelRebuild(database, params.name, user.userId);
     },
   });
+};
+
+/** The table has no column for the subject of an event. An entry stays without one while the database that knows it is down. */
+const addSubjects = async (entries: readonly AuditRow[], databases: readonly ServiceDatabase[], application: Application) => {
+  const eventIds = entries.flatMap(({ eventId }) => eventId ?? []);
+  const { results } = await readAll(databases, (database) => application.subjectsOf(database, eventIds));
+  const events = results.flat();
+  return entries.map((entry) => ({ subject: events.find(({ id }) => id === entry.eventId)?.subject, ...entry }));
 };
 
 /** Finds the database of the one service that has a projection with this name. */
 const findProjectionOwner = async (databases: readonly ServiceDatabase[], projection: string): Promise<ServiceDatabase> => {
   const { results, unavailable } = await readAll(databases, async (database) => ({
     database,
-    all: await database.projections(),
+    all: await readProjections(database),
   }));
   const owners = results.filter(({ all }) => all.some(({ name }) => name === projection)).map(({ database }) => database);
   const [owner, ...others] = owners;

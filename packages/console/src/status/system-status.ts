@@ -12,6 +12,7 @@ import {
 } from '@ordermill/contracts/library';
 import { messageOf } from '@ordermill/eventing/internal';
 import { readTimerTotals } from '../consumers/timers.js';
+import { readProjections } from '../database/projections.js';
 import type { ServiceDatabase } from '../database/service-database.js';
 import { readInTime } from '../database/services.js';
 import { serviceOf } from '../dead-letters/dead-letters.js';
@@ -65,7 +66,7 @@ export const readStatus = async (
 const readService = async (database: ServiceDatabase): Promise<ServiceReading> => {
   const { service } = database;
   try {
-    const reading = Promise.all([database.observeRelay(), readTimerTotals(database), database.projections()]);
+    const reading = Promise.all([database.observeRelay(), readTimerTotals(database), readProjections(database)]);
     const [relay, timers, projections] = await readInTime(reading);
     return { service, relay, timers, projections };
   } catch (error) {

@@ -87,5 +87,13 @@ describe('A redrive job', () => {
     expect(await jobs.stop(id)).to.include({ status: 'stopped', sent: sent + 1 });
     expect(await jobs.find(id)).to.include({ status: 'stopped', failedAgain: 2 });
     expect(read.callCount).to.equal(1);
+
+    // Their new dead letters have been discarded.
+    read.resolves([]);
+    const inAMinute = Date.now() + 60_000;
+    const now = sinon.stub(Date, 'now').returns(inAMinute);
+    const later = await jobs.find(id).finally(() => now.restore());
+    expect(later).to.include({ failedAgain: 2 });
+    expect(read.callCount).to.equal(2);
   });
 });

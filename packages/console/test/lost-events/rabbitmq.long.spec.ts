@@ -531,8 +531,12 @@ describe('The check for lost events on RabbitMQ', () => {
     await system.lose('a');
     await system.findLost();
     expect((await system.ops.call('GET', '/lost-events')).body).to.have.nested.property('totals[0].ordered', true);
+    const [{ subject }] = (await system.ops.list<LostEvent>('/lost-events')) as [LostEvent];
+    const readJourney = async () => (await system.ops.call('GET', `/journeys/${subject}`)).body;
+    expect(await readJourney()).to.have.nested.property('events[0].deliveries[0].lost', true);
     await system.crm().stop();
     await system.ops.call('POST', '/lost-events/resend', {});
+    expect(await readJourney()).not.to.have.nested.property('events[0].deliveries[0].lost');
     await system.pools.crm.query(
       `update eventing.replays set outcome = 'failed', finished_at = now(), error = 'it has no queue'`,
     );

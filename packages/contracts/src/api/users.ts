@@ -39,6 +39,16 @@ export const userErasure = z.object({
   uncoveredServices,
 });
 
+const erasureCheck = userErasure.extend({
+  unfinishedOrders: z
+    .array(orderResponse.shape.id)
+    .meta({ description: 'These block the erasure, as they or their payments are open.' }),
+  blockers: z
+    .array(notPersonal(z.string().meta({ examples: ['Views are being rebuilt: orders. Try again when this has ended.'] })))
+    .meta({ description: 'Each further reason why an erasure would be refused now, with its remedy.' }),
+});
+
+export type ErasureCheck = z.infer<typeof erasureCheck>;
 export type UserExport = z.infer<typeof userExport>;
 
 const common = {
@@ -60,6 +70,16 @@ export const userOperations = {
       },
     },
     problems: ['invalid_id'],
+    examples: { demo: { summary: 'A user', params: { userId: 'demo' }, leadsTo: 200 } },
+  }),
+
+  checkErasure: defineOperation({
+    ...common,
+    method: 'get',
+    path: '/api/ops/users/{userId}/erasure',
+    summary: 'Check whether a user can be erased',
+    responses: { 200: { description: 'What an erasure would cover now, and what blocks it.', body: erasureCheck } },
+    problems: ['invalid_id', 'broker_unavailable'],
     examples: { demo: { summary: 'A user', params: { userId: 'demo' }, leadsTo: 200 } },
   }),
 

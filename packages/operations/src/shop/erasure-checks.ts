@@ -18,6 +18,13 @@ import { recipientsOf } from './shop.js';
 
 // Each check throws `erasure_blocked` while something has personal data that the erasure cannot reach, or could write it again.
 
+export const expectFinished = (openOrderIds: readonly string[]): void => {
+  if (openOrderIds.length > 0)
+    throw blocked(
+      `These orders are not finished, or their payments are open: ${listOf(openOrderIds)}. Deliver or cancel each, close its returns, and settle its invoice, refunds and disputes.`,
+    );
+};
+
 export const expectNoRebuild = async (databases: readonly ServiceDatabase[]): Promise<void> => {
   const running = [...new Set((await Promise.all(databases.map((database) => database.runningRebuilds()))).flat())];
   if (running.length > 0) throw blocked(`Views are being rebuilt: ${listOf(running)}. Try again when this has ended.`);

@@ -7,7 +7,7 @@ import { type AppMiddleware, mount } from '@ordermill/service-kit';
 import { measureFailingEvents, measureLosses } from './event-metrics.js';
 import { measurePayments } from './payment-problems.js';
 import { shopApplication, shopNamespace } from './shop.js';
-import { eraseUser } from './user-data.js';
+import { checkErasure, eraseUser } from './user-data.js';
 import { exportUser } from './user-export.js';
 
 export interface OperationsOptions extends ConsoleOptions {
@@ -57,7 +57,11 @@ const userRoutes = (sources: Sources, orderUrl: string | undefined, expectWritab
   mountGuarded(
     userOperations,
     {
-      exportUser: ({ params }) => exportUser(params.userId, sources.databases),
+      exportUser: async ({ params, ctx }) => {
+        ctx.body = await exportUser(params.userId, sources.databases);
+        ctx.type = 'json';
+      },
+      checkErasure: ({ params }) => checkErasure(params.userId, sources, orderUrl),
       eraseUser: ({ params, user }) => eraseUser(params.userId, user.userId, sources, orderUrl),
     },
     expectWritable,

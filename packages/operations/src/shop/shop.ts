@@ -13,6 +13,7 @@ import {
 import { DomainError } from '@ordermill/kernel';
 import { findOrderByNumber } from '@ordermill/order-core/operations';
 import { readExposure } from '@ordermill/service-kit/internal';
+import { readArchivedSubjects, readArchiveReplays } from './audit.js';
 import { orderProblems } from './order-problems.js';
 import { paymentProblems } from './payment-problems.js';
 
@@ -34,6 +35,8 @@ export const shopApplication = (
 ): Application => ({
   recipientsOf,
   checkEdit,
+  subjectsOf: readArchivedSubjects,
+  actionsOf: readArchiveReplays,
   limitsHandlers: true,
   isInternal: (event) => !isPublished(event) && /^\/(?:order|payment|voucher)$/.test(event.source),
   remembersAll: (consumer) => consumer === archiveService,

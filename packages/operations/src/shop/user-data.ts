@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { ServiceDatabase, Sources } from '@ordermill/console/internal';
 import { paymentResponse, type ServiceName, type userErasure, voucherResponse } from '@ordermill/contracts';
-import { archiveService } from '@ordermill/contracts/internal';
+import { archiveService, type ErasureCheck } from '@ordermill/contracts/internal';
 import { eraseEvents } from '@ordermill/event-store-core/operations';
 import { DomainError, isError } from '@ordermill/kernel';
 import { orderData } from '@ordermill/order-core/operations';
@@ -14,12 +14,12 @@ import { askServices, findAddedServices } from './added-services.js';
 import {
   blocked,
   expectAllHandled,
+  expectFinished,
   expectNoDeadLetters,
   expectNoNewEvents,
   expectNoRebuild,
   expectNoRefusedEvents,
   expectWebhookHasStarted,
-  listOf,
 } from './erasure-checks.js';
 import { eraseIn } from './erasure-sql.js';
 import { expectNoFormerWebhooks } from './former-webhooks.js';
@@ -50,25 +50,12 @@ export const eraseUser = async (
   all: Sources,
   orderUrl: string | undefined,
 ): Promise<z.infer<typeof userErasure>> => {
-  const databases = await withoutMissing(all.databases);
-  const sources = { ...all, databases };
+  const { sources, ids, orderIds, voucherIds, open, answering, checks, result } = await planErasure(userId, all, orderUrl);
+  if (checks.length === 0) return result;
+  expectFinished(open);
+  for (const check of checks) await check();
+  const { databases } = sources;
   const archive = databaseOf(databases, archiveService);
-  const { ids, orderIds, voucherIds, open } = await readOrders(userId, databases);
-  const { answering, uncovered } = await findAddedServices(databases);
-  // An added service may know a user who has no orders.
-  if (ids.length === 0 && answering.length === 0 && (await pseudonymOf(archive, userId)) === undefined)
-    return { orders: 0, ...listUncovered(uncovered) };
-  if (open.length > 0)
-    throw blocked(
-      `These orders are not finished, or their payments are open: ${listOf(open)}. Deliver or cancel each, close its returns, and settle its invoice, refunds and disputes.`,
-    );
-  await expectWebhookHasStarted(databases);
-  await expectNoRebuild(databases);
-  await expectNoDeadLetters(userId, ids, sources);
-  await expectNoFormerWebhooks(sources, orderUrl);
-  await expectNoRefusedEvents(ids, databases);
-  await expectAllHandled(ids, sources, answering);
-  await expectNoNewEvents(ids, databases);
   const pseudonym = await begin(archive, userId, actor);
   for (let from = 0; from < orderIds.length; from += ordersAtOnce)
     await eraseTypedReferences(databaseOf(databases, 'payment'), orderIds.slice(from, from + ordersAtOnce));
@@ -88,11 +75,48 @@ export const eraseUser = async (
   await expectNoNewEvents(ids, databases); // a refund at the same time may have written the old data again
   await expectNoDeadLetters(userId, ids, sources); // a held event may have failed meanwhile
   await end(archive, userId);
-  return {
+  return result;
+};
+
+/** Says what `eraseUser` would erase now, and what would stop it. Changes nothing. */
+export const checkErasure = async (userId: string, all: Sources, orderUrl: string | undefined): Promise<ErasureCheck> => {
+  const { open, checks, result } = await planErasure(userId, all, orderUrl);
+  const blockers: string[] = [];
+  for (const check of checks) {
+    try {
+      await check();
+    } catch (error) {
+      if (!(error instanceof DomainError && error.code === 'erasure_blocked')) throw error;
+      blockers.push(error.message);
+    }
+  }
+  return { ...result, unfinishedOrders: [...open], blockers };
+};
+
+/** Finds the user's data, and lists the checks that must pass before it is erased. There are none if nothing is to erase. */
+const planErasure = async (userId: string, all: Sources, orderUrl: string | undefined) => {
+  const databases = await withoutMissing(all.databases);
+  const sources = { ...all, databases };
+  const archive = databaseOf(databases, archiveService);
+  const { ids, orderIds, voucherIds, open } = await readOrders(userId, databases);
+  const { answering, uncovered } = await findAddedServices(databases);
+  const checks = [
+    () => expectWebhookHasStarted(databases),
+    () => expectNoRebuild(databases),
+    () => expectNoDeadLetters(userId, ids, sources),
+    () => expectNoFormerWebhooks(sources, orderUrl),
+    () => expectNoRefusedEvents(ids, databases),
+    // A recent change fails both of these, and is only one reason to wait.
+    () => expectAllHandled(ids, sources, answering).then(() => expectNoNewEvents(ids, databases)),
+  ];
+  const result = {
     orders: orderIds.length,
     ...(voucherIds.length > 0 && { grantedVouchers: voucherIds.length }),
     ...listUncovered(uncovered),
   };
+  // An added service may know a user who has no orders.
+  const isUnknown = ids.length === 0 && answering.length === 0 && (await pseudonymOf(archive, userId)) === undefined;
+  return { sources, ids, orderIds, voucherIds, open, answering, checks: isUnknown ? [] : checks, result };
 };
 
 const missingDatabase = '3D000';

@@ -74,8 +74,9 @@ const titleOf = ({ orderId, order, correlationId }: JourneyResponse): string => 
 };
 
 /** `payment 12 ms`, `payment 1,012 ms (2 tries)`, `payment dead letter (5 tries)`, `payment waiting` */
-const deliveryText = ({ service, status, running, latencyMs, tries }: DeliveryResponse): string => {
+const deliveryText = ({ service, status, running, lost, latencyMs, tries }: DeliveryResponse): string => {
   if (running) return `${service} running`;
+  if (lost) return `${service} lost`;
   const attempts = tries !== null && tries > 1 ? ` (${tries} tries)` : '';
   if (status === 'handled' && latencyMs !== null) return `${service} ${numberText(latencyMs)} ms${attempts}`;
   return `${service} ${status === 'dead' ? 'dead letter' : status}${attempts}`;

@@ -20,6 +20,10 @@ export const delivery = z.object({
     .boolean()
     .optional()
     .meta({ description: 'True when it is `waiting`, but an instance has claimed it from a queue in PostgreSQL.' }),
+  lost: z
+    .boolean()
+    .optional()
+    .meta({ description: 'True when it is `waiting`, but will not arrive unless an operator resends it.' }),
   handledAt: timestamp.nullable(),
   latencyMs: z.int().nullable().meta({ description: 'Milliseconds from the event to its handling.' }),
   tries: z.int().nullable().meta({ description: 'Attempts, the successful one included. A redrive starts again at 1.' }),

@@ -95,6 +95,8 @@ export const auditEntry = z.object({
       'fail-saga',
       'resend',
       'accept-loss',
+      'rebuild',
+      'cancel-rebuild',
     ])
     .meta({
       description:
@@ -102,7 +104,10 @@ export const auditEntry = z.object({
     }),
   target: textLike('shipping.labels')
     .optional()
-    .meta({ description: 'The consumer, schedule, timer, job or saga that the action is about.' }),
+    .meta({ description: 'The consumer, schedule, timer, job, saga or projection that the action is about.' }),
+  subject: textLike('01a1fcaa-8b52-7417-a60b-52b7150fb667')
+    .nullish()
+    .meta({ description: 'Only in the audit log of the shop: the order that the event or the replay is about.' }),
   letterId: textLike('payment.7d9f2c14-3b6a-4e0f-9a55-1c2d3e4f5a6b').meta({
     description: 'Empty when the action is not about a dead letter.',
   }),
@@ -128,7 +133,7 @@ export const activityBucket = z.object({
   events: z.int().meta({ description: 'Events that the service published.' }),
   handled: z.int().meta({ description: 'Messages that the service handled.' }),
   retried: z.int().meta({ description: 'Handled messages that had failed before.' }),
-  failed: z.int().meta({ description: 'Failed attempts to handle a message.' }),
+  failed: z.int().meta({ description: 'Failed deliveries. A delivery can include several attempts.' }),
   deadLetters: z.int().meta({ description: 'Messages that became dead letters.' }),
   unrouted: z.int().optional().meta({ description: 'Published events that reached no queue.' }),
   p50Ms: z.int().nullable().meta({ description: 'Median time from an event to its handling, in milliseconds.' }),
