@@ -2,7 +2,7 @@ import type { OrderResponse } from '@ordermill/contracts';
 import { useQuery } from '@tanstack/react-query';
 import { opsKey } from './operations.js';
 import { orderPath } from './orders.js';
-import { isNotFound, request } from './request.js';
+import { isNotFound, postTo, request } from './request.js';
 import { useSession } from './session.js';
 
 /** A handler that an admin of the demo can break and repair. */
@@ -48,11 +48,12 @@ export const setBroken = (service: BreakableService, isBroken: boolean): Promise
   request(handlerPath(service), { method: 'POST', body: { isBroken } });
 
 /** The demo's payment policy pays an order whose description begins with "test", and two teapots earn a voucher. */
-export const placeTrialOrder = (): Promise<OrderResponse> =>
-  request('/api/orders', {
-    method: 'POST',
-    body: { description: 'test of a failure', items: [{ name: 'Teapot', sku: 'POT-1', price: '70.00', quantity: 2 }] },
-  });
+export const trialOrder = {
+  description: 'test of a failure',
+  items: [{ name: 'Teapot', sku: 'POT-1', price: '70.00', quantity: 2 }],
+};
 
-export const sendTrialOrder = (id: string): Promise<OrderResponse> =>
-  request(`${orderPath(id)}/send`, { method: 'POST', body: {} });
+export const placeTrialOrder = postTo<typeof trialOrder, OrderResponse>('/api/orders');
+
+export const sendTrialOrder = (id: string, idempotencyKey: string): Promise<OrderResponse> =>
+  request(`${orderPath(id)}/send`, { method: 'POST', body: {}, idempotencyKey });

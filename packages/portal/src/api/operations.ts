@@ -1,4 +1,4 @@
-import type { ReplayResponse } from '@ordermill/contracts';
+import type { ReplayBody, ReplayResponse } from '@ordermill/contracts';
 import type {
   AcceptLossBody,
   ActivityResponse,
@@ -14,6 +14,7 @@ import type {
   DeadLetterResponse,
   DeadLetterSummaryResponse,
   DiscardManyResponse,
+  ErasureCheck,
   EventPage,
   HeldSubjectResponse,
   JobList,
@@ -36,8 +37,8 @@ import type {
   TimerResponse,
   TimerTotals,
 } from '@ordermill/contracts/internal';
-import { keepPreviousData, queryOptions, useMutation, useQueryClient } from '@tanstack/react-query';
-import { isNotFound, queryOf, request, withQuery } from './request.js';
+import { keepPreviousData, queryOptions, useQueryClient } from '@tanstack/react-query';
+import { isNotFound, queryOf, postTo, request, useAction, withQuery } from './request.js';
 
 /** What services answered, and the names of those that could not be read. */
 export interface Answers<Item> {
@@ -84,8 +85,23 @@ export const jobsQuery = (consumer: string, search: string | undefined) =>
   read<JobList>(`/api/ops/consumers/${encodeURIComponent(consumer)}/jobs`, { search, limit: String(mostJobs) }, 10_000);
 export const auditQuery = (parameters: Parameters) => read<AnswersPage<AuditEntry>>('/api/ops/audit', parameters);
 export const activityQuery = (minutes: string) => read<Answers<ActivityResponse>>('/api/ops/activity', { minutes }, 5_000);
-export const journeyQuery = (orderId: string) =>
-  read<JourneyResponse>(`/api/ops/journeys/${encodeURIComponent(orderId)}`, {}, deadLettersEvery);
+const journeyPath = (name: string): string => `/api/ops/journeys/${encodeURIComponent(name)}`;
+export const journeyQuery = (orderId: string) => read<JourneyResponse>(journeyPath(orderId), {}, deadLettersEvery);
+
+/** Lists show the number of an order, such as `#CBF837C7`, but the API filters by its id. Any other subject stays as it is. */
+export const subjectQuery = (name = '') =>
+  queryOptions({
+    queryKey: ['subject', name],
+    queryFn: async ({ signal }) => {
+      if (!/^#?[\da-f]{8}$/i.test(name)) return name;
+      const journey = await request<JourneyResponse>(journeyPath(name), { signal }).catch(ignoreMissing);
+      return journey?.order ? journey.orderId : name;
+    },
+  });
+
+export const userPath = (userId: string): string => `/api/ops/users/${encodeURIComponent(userId)}`;
+export const erasureCheckQuery = (userId: string) =>
+  queryOptions({ ...read<ErasureCheck>(`${userPath(userId)}/erasure`, {}, deadLettersEvery), gcTime: 0 });
 
 export const isRebuilding = ({ rebuild }: ProjectionResponse): boolean => rebuild?.finishedAt === null;
 
@@ -101,7 +117,9 @@ export const lettersQuery = (filter: LetterFilter, cursor?: string) =>
 export const letterQuery = (id: string) =>
   queryOptions({
     ...queryOf<DeadLetterResponse>(['dead-letter', id], `/api/ops/dead-letters/${encodeURIComponent(id)}`),
+    // A letter never changes, but it may be gone when its page opens again.
     staleTime: Infinity,
+    gcTime: 0,
   });
 
 export const redrivesQuery = read<{ readonly data: readonly RedriveJob[] }>('/api/ops/dead-letters/redrives');
@@ -132,42 +150,44 @@ export const crashTestQuery = queryOptions({
   refetchInterval: ({ state }) => (state.data?.status === 'running' ? 300 : false),
 });
 
-/** Sends a change, then reads everything that the pages show again. */
-export const useOpsAction = <Input, Answer>(act: (input: Input) => Promise<Answer>) => {
+/** Sends a change at most once, then reads everything that the pages show again. */
+export const useOpsAction = <Input, Answer>(act: (input: Input, key: string) => Promise<Answer>) => {
   const client = useQueryClient();
-  return useMutation({ mutationFn: act, onSettled: () => void client.invalidateQueries({ queryKey: opsKey }) });
+  return useAction(act, { onSettled: () => void client.invalidateQueries({ queryKey: opsKey }) });
 };
 
-const post = <Answer>(path: string, body: object = {}): Promise<Answer> => request(path, { method: 'POST', body });
+const post = <Answer>(path: string, body: object, idempotencyKey: string): Promise<Answer> =>
+  request(path, { method: 'POST', body, idempotencyKey });
 const remove = <Answer>(path: string): Promise<Answer> => request(path, { method: 'DELETE' });
+
+export const eraseUser = (userId: string) => remove(userPath(userId));
 
 const lettersPath = '/api/ops/dead-letters';
 const letterPath = (id: string): string => `${lettersPath}/${encodeURIComponent(id)}`;
 
-export const redriveLetter = (id: string, body: Partial<RedriveOneBody>) => post(`${letterPath(id)}/redrive`, body);
+export const redriveLetter = (id: string, body: Partial<RedriveOneBody>, key: string) =>
+  post(`${letterPath(id)}/redrive`, body, key);
 export const discardLetter = (id: string) => remove(letterPath(id));
 
 export const discardRefusedEvent = ({ service, eventId }: RefusedEventResponse): Promise<void> =>
   remove(`/api/ops/refused-events/${service}/${encodeURIComponent(eventId)}`);
 
-export const settleLoss = async ({
-  action,
-  ...body
-}: AcceptLossBody & { readonly action: 'resend' | 'accept' }): Promise<void> => {
-  const { unavailable } = await post<Pick<LostEventList, 'unavailable'>>(`/api/ops/lost-events/${action}`, body);
+type Settlement = AcceptLossBody & { readonly action: 'resend' | 'accept' };
+
+export const settleLoss = async ({ action, ...body }: Settlement, key: string): Promise<void> => {
+  const { unavailable } = await post<Pick<LostEventList, 'unavailable'>>(`/api/ops/lost-events/${action}`, body, key);
   if (unavailable.length > 0) throw new Error(`No answer from ${unavailable.join(', ')}. Try again in a moment.`);
 };
 
-export const pauseConsumer = ({ consumer, ...body }: { readonly consumer: string; readonly forMs?: number }): Promise<void> =>
-  post(`/api/ops/consumers/${consumer}/pause`, body);
-export const resumeConsumer = (consumer: string): Promise<void> => post(`/api/ops/consumers/${consumer}/resume`);
-export const runSchedule = ({ consumer, name }: ScheduleResponse): Promise<void> =>
-  post('/api/ops/schedules/run', { consumer, name });
-export const runTimer = ({ service, consumer = service, key }: TimerResponse): Promise<void> =>
-  post('/api/ops/timers/run', { consumer, key });
-export const cancelTimer = ({ service, consumer = service, key }: TimerResponse): Promise<void> =>
-  post('/api/ops/timers/cancel', { consumer, key });
-export const cancelJob = (job: CancelJobBody): Promise<void> => post('/api/ops/jobs/cancel', job);
+export const pauseConsumer = ({ consumer, ...body }: { readonly consumer: string; readonly forMs?: number }, key: string) =>
+  post(`/api/ops/consumers/${consumer}/pause`, body, key);
+export const resumeConsumer = (consumer: string, key: string) => post(`/api/ops/consumers/${consumer}/resume`, {}, key);
+export const runSchedule = ({ consumer, name }: ScheduleResponse, key: string) =>
+  post('/api/ops/schedules/run', { consumer, name }, key);
+const nameTimer = ({ service, consumer = service, key }: TimerResponse) => ({ consumer, key });
+export const runTimer = (timer: TimerResponse, key: string) => post('/api/ops/timers/run', nameTimer(timer), key);
+export const cancelTimer = (timer: TimerResponse, key: string) => post('/api/ops/timers/cancel', nameTimer(timer), key);
+export const cancelJob = postTo<CancelJobBody, void>('/api/ops/jobs/cancel');
 
 /** Chosen one by one, or all that match a filter. */
 export type Letters = { readonly ids: readonly string[] } | { readonly filter: LetterFilter };
@@ -179,55 +199,57 @@ export const selectLetters = async (letters: Letters) => {
   const [newest] = page.data;
   if (!newest) return { ...page, letters, count: 0, tooOld: 0 };
   const filter = { ...letters.filter, failedBefore: new Date(Date.parse(newest.failedAt) + 1).toISOString() };
-  const counted = await post<RedriveManyResponse>(`${lettersPath}/redrive`, { ...filter, dryRun: true });
+  const counted = await request<RedriveManyResponse>(`${lettersPath}/redrive`, {
+    method: 'POST',
+    body: { ...filter, dryRun: true },
+  });
   return { letters: { filter }, count: counted.matched, tooOld: counted.tooOld, unavailable: counted.unavailable };
 };
 
-/** After a failure the user may try again, and the first letters are gone already. */
-const ignoreMissing = (error: unknown): void => {
+const ignoreMissing = (error: unknown): undefined => {
   if (!isNotFound(error)) throw error;
 };
 
-/** Resolves with the job that redrives the letters of a filter. `force`: also those older than the redrive window. */
-export const redriveLetters = async (letters: Letters, force: boolean): Promise<RedriveJob | undefined> => {
-  if ('filter' in letters) return post<RedriveJob>(`${lettersPath}/redrives`, { ...letters.filter, force });
-  for (const id of letters.ids) await redriveLetter(id, { force }).catch(ignoreMissing);
-  return undefined;
+/** Resolves with the number of letters that were still there. Another operator, or an earlier attempt, has handled the others. */
+const actOnEach = async (ids: readonly string[], act: (id: string) => Promise<unknown>): Promise<number> => {
+  let done = 0;
+  for (const id of ids) if (await act(id).then(() => true, ignoreMissing)) done += 1;
+  return done;
+};
+
+/** Resolves with the job for a filter, or else with the number of sent letters. `force`: also those older than the redrive window. */
+export const redriveLetters = (letters: Letters, force: boolean, key: string): Promise<RedriveJob | number> => {
+  if ('filter' in letters) return post<RedriveJob>(`${lettersPath}/redrives`, { ...letters.filter, force }, key);
+  return actOnEach(letters.ids, (id) => redriveLetter(id, { force }, `${key}-${id}`));
 };
 
 export const stopRedrive = (id: string) => remove<RedriveJob>(`${lettersPath}/redrives/${id}`);
 
-/** A request discards up to 1,000 letters of a filter, so this repeats until none is left. */
-export const discardLetters = async (letters: Letters): Promise<void> => {
-  if ('ids' in letters) for (const id of letters.ids) await discardLetter(id).catch(ignoreMissing);
-  else
-    for (let isFinished = false; !isFinished;) {
-      const { discarded, remaining, refused, unavailable } = await post<DiscardManyResponse>(
-        `${lettersPath}/discard`,
-        letters.filter,
-      );
-      if (unavailable[0]) throw new Error(`No answer from ${unavailable.join(', ')}. Its dead letters were not discarded.`);
-      if (refused[0]) throw new Error(`${refused[0].detail} Not discarded yet: ${remaining}.`);
-      isFinished = discarded === 0 || remaining === 0;
-    }
+/** Resolves with the number of discarded letters. A request discards up to 1,000 letters of a filter, so this repeats until none is left. */
+export const discardLetters = async (letters: Letters, key: string): Promise<number> => {
+  if ('ids' in letters) return actOnEach(letters.ids, discardLetter);
+  let done = 0;
+  for (;;) {
+    const batch = await post<DiscardManyResponse>(`${lettersPath}/discard`, letters.filter, `${key}-${done}`);
+    const { discarded, remaining, refused, unavailable } = batch;
+    if (unavailable[0]) throw new Error(`No answer from ${unavailable.join(', ')}. Its dead letters were not discarded.`);
+    if (refused[0]) throw new Error(`${refused[0].detail} Not discarded yet: ${remaining}.`);
+    done += discarded;
+    if (discarded === 0 || remaining === 0) return done;
+  }
 };
 
 const rebuildPath = ({ service, name }: ProjectionResponse): string =>
   withQuery(`/api/ops/projections/${encodeURIComponent(name)}/rebuild`, { service });
-export const startRebuild = (projection: ProjectionResponse) => post(rebuildPath(projection));
+export const startRebuild = (projection: ProjectionResponse, key: string) => post(rebuildPath(projection), {}, key);
 export const cancelRebuild = (projection: ProjectionResponse) => remove(rebuildPath(projection));
 
-export const startReplay = (body: {
-  readonly service: string;
-  readonly types?: readonly string[];
-  readonly subject?: string;
-  readonly force?: true;
-}) => post<ReplayResponse>('/api/events/replays', body);
+export const startReplay = postTo<Partial<ReplayBody>, ReplayResponse>('/api/events/replays');
 export const stopReplay = (id: string) => remove<ReplayResponse>(`/api/events/replays/${id}`);
-export const startConsumerReplay = (body: ConsumerReplayBody): Promise<ConsumerReplay> => post('/api/ops/replays', body);
+export const startConsumerReplay = postTo<ConsumerReplayBody, ConsumerReplay>('/api/ops/replays');
 export const stopConsumerReplay = (id: string): Promise<ConsumerReplay> => remove(`/api/ops/replays/${id}`);
 
-export const startCrashTest = () => post<CrashTest>('/api/ops/crash-test');
+export const startCrashTest = postTo<object, CrashTest>('/api/ops/crash-test');
 
 const sagaPathOf = (consumer: string): string => `/api/ops/sagas/${encodeURIComponent(consumer)}`;
 
@@ -236,5 +258,5 @@ export const sagasQuery = (consumer: string, filter: Parameters) => read<Page<Sa
 export const sagaQuery = (consumer: string, subject: string) =>
   read<SagaResponse>(`${sagaPathOf(consumer)}/details`, { subject });
 
-export const failSaga = ({ consumer, subject, reason }: Pick<SagaSummary, 'consumer' | 'subject' | 'reason'>): Promise<void> =>
-  request(`${sagaPathOf(consumer)}/fail`, { method: 'POST', body: { subject, ...(reason && { reason }) } });
+export const failSaga = ({ consumer, subject, reason }: Pick<SagaSummary, 'consumer' | 'subject' | 'reason'>, key: string) =>
+  post(`${sagaPathOf(consumer)}/fail`, { subject, ...(reason && { reason }) }, key);

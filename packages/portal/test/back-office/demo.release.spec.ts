@@ -116,8 +116,13 @@ describe('The demo', () => {
     await goTo(page, '/ops/failure', 'Try a failure');
     await press(page, 'Break the payment handler');
     await page.getByText('Broken', { exact: true }).waitFor();
-    await press(page, 'Place an order');
+    let placed = 0;
+    page.on('request', (request) => {
+      if (request.method() === 'POST' && request.url().endsWith('/api/orders')) placed += 1;
+    });
+    await page.getByRole('button', { name: 'Place an order' }).dblclick();
     await page.getByText(afterFirstFailure).waitFor();
+    expect(placed).toBe(1);
     await press(page, 'Repair the payment handler');
     // On a slow machine, the retries may be used up before the repair.
     const [send, redrive] = [page.getByRole('button', { name: 'Send the order' }), page.getByRole('button', { name: 'Redrive' })];

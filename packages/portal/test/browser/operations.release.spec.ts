@@ -1,4 +1,4 @@
-import { expect, goTo, signIn, visitEachTime } from '../support/browser.js';
+import { expect, goTo, loseAnswers, signIn, visitEachTime } from '../support/browser.js';
 import { customerOf } from '../support/customer.js';
 import { judge } from '../support/judge.js';
 import { addressOf, lettersOf, poison } from '../support/operator.js';
@@ -7,6 +7,7 @@ import { queryService, whileViewIsHeld } from '../support/shop-database.js';
 describe('The operations pages of the portal', () => {
   const seen = visitEachTime();
 
+  const numberOf = (orderId: string): string => `#${orderId.slice(-8).toUpperCase()}`;
   const confirm = (name: string | RegExp) => seen.page.getByRole('dialog').getByRole('button', { name }).click();
 
   it('are accessible', async () => {
@@ -89,6 +90,38 @@ describe('The operations pages of the portal', () => {
     await page.getByText('1 dead letter discarded.').waitFor();
   });
 
+  it('act on the order number that was typed, and say that another operator came first', async () => {
+    const [{ order, letter }] = [await poison('a sale that two look at'), await poison('a sale of another order')];
+    const { page } = seen;
+    await signIn(page, 'admin', '/ops/dead-letters?view=letters');
+    await page.getByRole('checkbox', { name: letter.id }).waitFor();
+    // Without Enter, and with no time to render between leaving the field and the click.
+    await page.getByRole('searchbox').fill(numberOf(order.id));
+    await page.getByRole('button', { name: 'Redrive all…' }).evaluate((button: HTMLElement) => {
+      button.focus();
+      button.click();
+    });
+    await page.getByRole('button', { name: 'Redrive 1 dead letter' }).waitFor();
+    await confirm('Cancel');
+
+    await page.getByRole('link', { name: 'payment.confirmed' }).click();
+    await page.getByText('Stack trace').waitFor();
+    await page.getByRole('link', { name: '← Dead letters' }).click();
+    await page.getByRole('radiogroup').getByText('One by one').click();
+    await page.getByRole('checkbox', { name: letter.id }).check();
+    await page.getByRole('button', { name: 'Redrive 1…' }).click();
+    const headers = { Authorization: 'Bearer thisisanadmintoken' };
+    await fetch(`${seen.url}/api/ops/dead-letters/${letter.id}`, { method: 'DELETE', headers });
+    await confirm('Redrive 1 dead letter');
+    await page.getByText('1 dead letter had already been redriven or discarded.').waitFor();
+    await expect(page.getByText('sent back')).toHaveCount(0);
+
+    await page.goBack();
+    await page.getByText('This dead letter no longer exists').waitFor();
+    await page.getByRole('link', { name: 'audit log', exact: true }).click();
+    await page.getByRole('row', { name: `Discarded a dead letter Order payment.confirmed for ${numberOf(order.id)}` }).waitFor();
+  });
+
   it('show an empty last page of dead letters, after others were discarded', async () => {
     await poison('a sale on the first page');
     const { page } = seen;
@@ -124,18 +157,25 @@ describe('The operations pages of the portal', () => {
     await customerOf(seen.url).reaching(order.id, 'delivered');
   });
 
-  it('replay the events of an order', async () => {
+  it('replay the events of an order number once, although the answer is lost', async () => {
     const { id } = await customerOf(seen.url).place({ amount: '207.00', description: 'test' });
     await customerOf(seen.url).reaching(id, 'delivered');
     const { page } = seen;
-    await signIn(page, 'admin', `/ops/archive?subject=${id}&type=order.created`);
+    await signIn(page, 'admin', `/ops/archive?subject=${encodeURIComponent(numberOf(id))}&type=order.created`);
     await page.getByRole('button', { name: /^order\.created/ }).click();
     await page.getByRole('group', { name: 'Event' }).getByText('"207.00"').waitFor();
     await page.getByRole('button', { name: 'Replay events…' }).click();
     await page.getByRole('combobox', { name: 'Send to' }).selectOption('voucher');
+    await loseAnswers(page, '**/api/events/replays');
     await confirm('Replay');
+    await confirm('Try again');
+    await page.getByRole('dialog').waitFor({ state: 'hidden' });
     const replay = page.getByRole('region', { name: 'Last replays' });
-    await replay.getByText(`1 of 1 events sent of #${id.slice(-8).toUpperCase()}`).waitFor();
+    await replay.getByText(`1 of 1 events sent of ${numberOf(id)}`).waitFor();
+    await goTo(page, '/ops/audit', 'Audit log');
+    await expect(
+      page.getByRole('row', { name: `Started a replay Event store order.created to voucher for ${numberOf(id)}` }),
+    ).toHaveCount(1);
   });
 
   it('show how far a rebuild is, and cancel it', async () => {
@@ -154,6 +194,9 @@ describe('The operations pages of the portal', () => {
       await confirm('Cancel rebuild');
       await payments.getByText('Cancelled').waitFor();
     });
+    await goTo(page, '/ops/audit', 'Audit log');
+    await page.getByRole('row', { name: 'admin Started a rebuild Payment payment' }).waitFor();
+    await page.getByRole('row', { name: 'admin Cancelled a rebuild Payment payment' }).waitFor();
   });
 
   it('crash a copy of the system, which then delivers every order once', async () => {

@@ -97,6 +97,11 @@ describe('The menu of an order', () => {
     ['is partly sent', { order: partlySent }, ['printSlip', 'hold', 'openReturn', 'refund', 'recordSurplus', 'cancelItems']],
     ['is delivered', { order: delivered }, ['editTracking', 'sendAgain', 'openReturn', 'refund', 'recordSurplus']],
     [
+      'is erased',
+      { order: { ...delivered, userId: 'erased-01a1fcaa-8b52-7417-a60b-52b7150fb667' } },
+      ['openReturn', 'refund', 'recordSurplus'],
+    ],
+    [
       'was cancelled unpaid',
       { order: { status: 'cancelled' }, payment: { status: 'voided' } },
       ['recordLatePayment', 'recordSurplus'],

@@ -1,3 +1,4 @@
+import { judgeStatus } from '@ordermill/contracts/internal';
 import { expect } from 'chai';
 import { describeProblems, describeShopWork } from '../../src/pages/ops/problems.js';
 
@@ -18,6 +19,18 @@ describe('What needs the attention of operators', () => {
         act: 'Open dead letters',
       },
       { isUrgent: false, title: 'The payment service needs attention', text: 'Look.' },
+    ]);
+  });
+
+  it('is one notice for all problems that an outage explains', () => {
+    const found = ['order', 'payment'].flatMap((service) => [
+      { ...problem, service, code: 'broker_disconnected', unreachable: true, message: 'the connection was refused.' },
+      { ...problem, service, code: 'no_consumer' },
+    ]);
+    const { problems, outages } = judgeStatus([], [...found, { ...problem, code: 'dead_letters' }]);
+    expect(describeProblems(problems, true, outages).map(({ title }) => title)).to.deep.equal([
+      'RabbitMQ does not work for the order service and payment service',
+      'The payment service has dead letters',
     ]);
   });
 

@@ -16,7 +16,7 @@ export const measures: readonly Measure[] = [
   { title: 'Messages handled', means: 'by a service', kind: 'amount', of: ({ handled }) => handled, format: numeral },
   {
     title: 'Failures',
-    means: 'failed attempts to handle a message',
+    means: 'failed deliveries, each of which can include several attempts',
     kind: 'amount',
     of: ({ failed }) => failed,
     format: numeral,

@@ -2,7 +2,7 @@ import { Accordion, Button, Checkbox, Group, Stack, Text } from '@mantine/core';
 import type { ArchivedEvent } from '@ordermill/contracts/internal';
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
-import { consoleQuery, eventsQuery, replaysQuery, startReplay, stopReplay } from '../../api/operations.js';
+import { consoleQuery, eventsQuery, replaysQuery, startReplay, stopReplay, subjectQuery } from '../../api/operations.js';
 import { PageHeader, Panel } from '../../components/page.js';
 import { Pager, useAddressFilter, useCursor } from '../../components/pager.js';
 import { TextLink } from '../../components/values.js';
@@ -25,11 +25,16 @@ const startOf = (period: string): string | undefined =>
 /** Every event that was published, and replays of them. */
 export const ArchivePage = () => {
   const { filter, choose } = useAddressFilter(['subject', 'type', 'period']);
-  const { subject, type } = filter;
+  const { type } = filter;
+  const found = useQuery(subjectQuery(filter.subject));
+  const subject = found.data;
   const cursor = useCursor();
   const [isOpen, setIsOpen] = useState(false);
-  const period = periods.find(({ value }) => value === filter.period)?.value ?? (subject ? 'all' : '60');
-  const events = useQuery(eventsQuery({ subject, type, timeFrom: startOf(period), after: cursor, limit: '20' }));
+  const period = periods.find(({ value }) => value === filter.period)?.value ?? (filter.subject ? 'all' : '60');
+  const events = useQuery({
+    ...eventsQuery({ subject, type, timeFrom: startOf(period), after: cursor, limit: '20' }),
+    enabled: subject !== undefined,
+  });
   return (
     <>
       <PageHeader
@@ -46,15 +51,15 @@ export const ArchivePage = () => {
         <Group component="search" align="flex-end" gap="sm">
           <SearchField
             label="Subject"
-            placeholder="Id of an order"
+            placeholder="Number or id of an order"
             flex="1 1 16rem"
-            value={subject}
+            value={filter.subject}
             onSearch={(text) => choose({ subject: text })}
           />
           <SearchField label="Type" placeholder="order.created" value={type} onSearch={(text) => choose({ type: text })} />
           <SelectField label="Period" data={periods} value={period} onChange={(value) => choose({ period: value })} />
         </Group>
-        <Loaded query={events} what="events">
+        <Loaded query={subject === undefined ? { ...found, data: undefined } : events} what="events">
           {({ data, nextAfter }) => (
             <>
               {data.length === 0 ? (
@@ -69,7 +74,7 @@ export const ArchivePage = () => {
           )}
         </Loaded>
       </Stack>
-      {isOpen && <ReplayDialog subject={subject} type={type} onClose={() => setIsOpen(false)} />}
+      {isOpen && subject !== undefined && <ReplayDialog subject={subject} type={type} onClose={() => setIsOpen(false)} />}
     </>
   );
 };
@@ -123,7 +128,8 @@ const Replays = () => {
 };
 
 interface ReplayDialogProps {
-  readonly subject: string | undefined;
+  /** Empty for all subjects. */
+  readonly subject: string;
   readonly type: string | undefined;
   readonly onClose: () => void;
 }
@@ -145,7 +151,7 @@ const ReplayDialog = ({ subject, type, onClose }: ReplayDialogProps) => {
       <Stack>
         <SelectField label="Send to" data={serviceChoices(services)} value={service} onChange={setService} />
         <Text size="sm">
-          {`Sends ${events}${subject === undefined ? '' : ` of ${subjectName(subject)}`} to the service again, from the beginning of the archive. It ignores events that it remembers as handled. To send fewer events, filter the archive by type or subject first.`}
+          {`Sends ${events}${subject === '' ? '' : ` of ${subjectName(subject)}`} to the service again, from the beginning of the archive, whatever period is chosen. It ignores events that it remembers as handled. To send fewer events, filter the archive by type or subject first.`}
         </Text>
         <Checkbox
           label="Also events that its inbox has forgotten (force). They can take effect twice."

@@ -5,7 +5,7 @@ import { auditQuery } from '../../api/operations.js';
 import { PageHeader } from '../../components/page.js';
 import { Pager, useAddressFilter, useCursor } from '../../components/pager.js';
 import { dateAndTime } from '../../format/dates.js';
-import { Loaded, Notice, Rows, ServiceFilter } from './parts.js';
+import { Loaded, Notice, Rows, ServiceFilter, Subject } from './parts.js';
 import { serviceTitle } from './words.js';
 
 const actions: Readonly<Record<AuditEntry['action'], string>> = {
@@ -25,6 +25,8 @@ const actions: Readonly<Record<AuditEntry['action'], string>> = {
   'fail-saga': 'Failed a saga',
   resend: 'Resent lost events',
   'accept-loss': 'Accepted a loss',
+  rebuild: 'Started a rebuild',
+  'cancel-rebuild': 'Cancelled a rebuild',
 };
 
 /** Who changed what. */
@@ -52,14 +54,15 @@ export const AuditPage = () => {
 const Entries = ({ entries }: { readonly entries: readonly AuditEntry[] }) => (
   <Card withBorder padding={0}>
     <Rows label="Actions of operators" head={['Time', 'Operator', 'Action', 'Service', 'About']} minWidth={640}>
-      {entries.map(({ id, at, actor, action, service, letterId, eventType, eventId, target }) => (
+      {entries.map(({ id, at, actor, action, service, letterId, eventType, eventId, target, subject = null }) => (
         <Table.Tr key={id}>
           <Table.Td>{dateAndTime(at)}</Table.Td>
           <Table.Td>{actor}</Table.Td>
           <Table.Td>{action === 'discard' && letterId === '' ? 'Discarded a refused event' : actions[action]}</Table.Td>
           <Table.Td>{serviceTitle(service)}</Table.Td>
           <Table.Td title={eventId ?? undefined} style={{ overflowWrap: 'anywhere' }}>
-            {target ?? eventType ?? '–'}
+            {target ?? eventType ?? '–'} {subject !== null && 'for '}
+            <Subject value={subject} />
           </Table.Td>
         </Table.Tr>
       ))}

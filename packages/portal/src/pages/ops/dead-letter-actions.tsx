@@ -15,8 +15,8 @@ import {
   useOpsAction,
 } from '../../api/operations.js';
 import { Confirm, Dialog } from '../../components/dialog.js';
-import { RelativeTime } from '../../components/values.js';
-import { Actions, Loaded, Notice, SmallButton } from './parts.js';
+import { RelativeTime, TextLink } from '../../components/values.js';
+import { ActionError, Actions, Loaded, Notice, SmallButton } from './parts.js';
 import { counted, numeral } from './words.js';
 
 /** An action that waits for a confirmation. */
@@ -62,7 +62,9 @@ export const LetterActionDialog = ({ asked: { action, letters }, onClose }: Lett
   });
   const [force, setForce] = useState(false);
   const isRedrive = action === 'redrive';
-  const act = useOpsAction(async (chosen: Letters) => (isRedrive ? redriveLetters(chosen, force) : discardLetters(chosen)));
+  const act = useOpsAction((chosen: Letters, key) =>
+    isRedrive ? redriveLetters(chosen, force, key) : discardLetters(chosen, key),
+  );
   const isTooOld = act.error instanceof ApiProblem && act.error.code === 'redrive_window_passed';
   return (
     <Dialog opened title={isRedrive ? 'Redrive dead letters' : 'Discard dead letters'} onClose={onClose}>
@@ -71,10 +73,15 @@ export const LetterActionDialog = ({ asked: { action, letters }, onClose }: Lett
           const count = isRedrive && !force ? recent : recent + tooOld;
           return act.isSuccess ? (
             <Stack role="status">
-              {act.data ? (
-                <RedriveProgress id={act.data.id} />
+              {typeof act.data === 'number' ? (
+                <Stack gap="xs">
+                  {act.data > 0 && (
+                    <Text>{`${counted(act.data, 'dead letter')} ${isRedrive ? 'sent back. A message that fails again comes back to the list.' : 'discarded.'}`}</Text>
+                  )}
+                  <AlreadyGone count={count - act.data} />
+                </Stack>
               ) : (
-                <Text>{`${counted(count, 'dead letter')} ${isRedrive ? 'sent back. A message that fails again comes back to the list.' : 'discarded.'}`}</Text>
+                <RedriveProgress id={act.data.id} />
               )}
               <Button ml="auto" onClick={onClose} data-autofocus>
                 Close
@@ -114,6 +121,14 @@ export const LetterActionDialog = ({ asked: { action, letters }, onClose }: Lett
   );
 };
 
+const AlreadyGone = ({ count }: { readonly count: number }) =>
+  count > 0 && (
+    <Text inherit>
+      {counted(count, 'dead letter')} had already been redriven or discarded. The <TextLink to="/ops/audit">audit log</TextLink>{' '}
+      shows by whom.
+    </Text>
+  );
+
 const shownMs = 3_600_000;
 
 /** Jobs that run, and the last one if it ended less than an hour ago. */
@@ -142,9 +157,10 @@ const RedriveProgress = ({ id }: { readonly id: string }) => {
         {isRunning && <Progress value={(sent / Math.max(total, 1)) * 100} aria-label="Dead letters sent" animated />}
         {error !== null && <Text size="sm">{error}</Text>}
         {tooOld > 0 && <Text size="sm">{`${counted(tooOld, 'dead letter')} older than the redrive window stay here.`}</Text>}
-        {status === 'done' && failedAgain === 0 && <Text size="sm">No message has failed again so far.</Text>}
+        {status === 'done' && <AlreadyGone count={total - sent} />}
+        {status === 'done' && sent > 0 && failedAgain === 0 && <Text size="sm">No message has failed again so far.</Text>}
         {!isRunning && failedAgain > 0 && (
-          <Text size="sm">The cause is not fixed yet. Messages that failed again are in the list.</Text>
+          <Text size="sm">The cause was not fixed, so the messages that failed again became new dead letters.</Text>
         )}
         <Group justify="space-between">
           <Text size="sm">
@@ -156,15 +172,16 @@ const RedriveProgress = ({ id }: { readonly id: string }) => {
             </SmallButton>
           )}
         </Group>
+        {isRunning && <ActionError error={stop.error} />}
       </Stack>
     </Notice>
   );
 };
 
-const colorOf = ({ status, failedAgain }: RedriveJob) => {
+const colorOf = ({ status, total, sent, failedAgain }: RedriveJob) => {
   if (status === 'failed') return 'red';
   if (status === 'running') return 'blue';
-  return failedAgain > 0 || status === 'stopped' ? 'yellow' : 'green';
+  return failedAgain > 0 || sent < total || status === 'stopped' ? 'yellow' : 'green';
 };
 
 const titleOf = ({ status, total, sent, failedAgain }: RedriveJob): string => {

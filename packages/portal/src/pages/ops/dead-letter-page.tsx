@@ -33,12 +33,18 @@ export const DeadLetterPage = () => {
     );
   return (
     <Loaded query={letter} what="details">
-      {(data) => <Details key={data.id} letter={data} />}
+      {(data) => <Details key={data.id} letter={data} onGone={() => void letter.refetch()} />}
     </Loaded>
   );
 };
 
-const Details = ({ letter }: { readonly letter: DeadLetterResponse }) => {
+interface LetterProps {
+  readonly letter: DeadLetterResponse;
+  /** Called when an action finds that the letter no longer exists. */
+  readonly onGone: () => void;
+}
+
+const Details = ({ letter, onGone }: LetterProps) => {
   const { id, service, type, reason, error, stack, bodyEncoding, routingKey, headers = {} } = letter;
   const [result, setResult] = useState<string>();
   return (
@@ -48,7 +54,7 @@ const Details = ({ letter }: { readonly letter: DeadLetterResponse }) => {
         above={back}
         aside={<StatusBadge badge={reasonBadge(reason)} />}
         below={`The ${namedServices(service)} could not handle this message.`}
-        actions={result === undefined && <LetterActions letter={letter} onDone={setResult} />}
+        actions={result === undefined && <LetterActions letter={letter} onDone={setResult} onGone={onGone} />}
       />
       {result !== undefined && (
         <Notice color="green" role="status" title={result}>
@@ -102,17 +108,16 @@ const Details = ({ letter }: { readonly letter: DeadLetterResponse }) => {
   );
 };
 
-interface LetterActionsProps {
-  readonly letter: DeadLetterResponse;
+interface LetterActionsProps extends LetterProps {
   /** Called with a sentence about what happened. */
   readonly onDone: (result: string) => void;
 }
 
-const LetterActions = ({ letter, onDone }: LetterActionsProps) => {
+const LetterActions = ({ letter, onDone, onGone }: LetterActionsProps) => {
   const { id, service } = letter;
   const [choice, setChoice] = useState<'redrive' | 'edit' | 'discard'>();
   const [text, setText] = useState(() => messageText(letter));
-  const redrive = useOpsAction((body: Parameters<typeof redriveLetter>[1]) => redriveLetter(id, body));
+  const redrive = useOpsAction((body: Parameters<typeof redriveLetter>[1], key) => redriveLetter(id, body, key));
   const discard = useOpsAction(() => discardLetter(id));
   const force = redrive.error instanceof ApiProblem && redrive.error.code === 'redrive_window_passed';
   const open = (next: typeof choice): void => {
@@ -120,7 +125,11 @@ const LetterActions = ({ letter, onDone }: LetterActionsProps) => {
     setChoice(next);
   };
   const close = (): void => setChoice(undefined);
+  const onError = (error: Error): void => {
+    if (isNotFound(error)) onGone();
+  };
   const sent = {
+    onError,
     onSuccess: () => onDone(`Sent back to the ${namedServices(service)}. If it fails again, it comes back as a new dead letter.`),
   };
   const { edited, fault } = eventIn(text);
@@ -175,7 +184,7 @@ const LetterActions = ({ letter, onDone }: LetterActionsProps) => {
           failed="The dead letter was not discarded"
           isHarmful
           action={discard}
-          onAct={() => discard.mutate(undefined, { onSuccess: () => onDone('The dead letter was discarded.') })}
+          onAct={() => discard.mutate(undefined, { onError, onSuccess: () => onDone('The dead letter was discarded.') })}
           onClose={close}
         >
           The {namedServices(service)} will never handle this message, even in a replay, unless that replay is forced.

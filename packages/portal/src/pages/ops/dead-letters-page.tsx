@@ -35,10 +35,16 @@ export const DeadLettersPage = () => {
           <Groups filter={filter} onAsk={setAsked} />
         )}
       </Stack>
-      {asked && <LetterActionDialog asked={asked} onClose={() => setAsked(undefined)} />}
+      {asked && <LetterActionDialog asked={withText(asked, filter.text)} onClose={() => setAsked(undefined)} />}
     </>
   );
 };
+
+/** The click on a button also ends the typing of a search, so the button may still have had the filter from before. */
+const withText = ({ action, letters }: LetterAction, text: string | undefined): LetterAction => ({
+  action,
+  letters: 'filter' in letters ? { filter: { ...letters.filter, text } } : letters,
+});
 
 const Filters = ({ isList }: { readonly isList: boolean }) => {
   const { filter, choose } = useLetterFilter();
@@ -46,13 +52,19 @@ const Filters = ({ isList }: { readonly isList: boolean }) => {
   return (
     <Stack gap="sm" component="search">
       <Group align="flex-end" gap="sm">
-        <SearchField label="Text in the message" flex="1 1 14rem" value={filter.text} onSearch={(text) => choose({ text })} />
+        <SearchField
+          label="Text in the message"
+          placeholder="Any text, or an order number"
+          flex="1 1 14rem"
+          value={filter.text}
+          onSearch={(text) => choose({ text })}
+        />
         <ServiceFilter value={filter.service} onChange={(service) => choose({ service, consumer: '' })} />
         <SelectField
           label="Reason"
           data={[
             { value: '', label: 'All reasons' },
-            ...Object.entries(letterReasons).map(([value, { badge }]) => ({ value, label: badge.text })),
+            ...[...Object.keys(letterReasons), 'unknown'].map((value) => ({ value, label: reasonBadge(value).text })),
           ]}
           value={filter.reason ?? ''}
           onChange={(value) => choose({ reason: value })}

@@ -8,6 +8,7 @@ import {
   placeTrialOrder,
   sendTrialOrder,
   setBroken,
+  trialOrder,
   useBreakableHandlers,
 } from '../../api/demo.js';
 import { journeyQuery, redriveLetter, useOpsAction } from '../../api/operations.js';
@@ -15,7 +16,7 @@ import { PageHeader, Panel } from '../../components/page.js';
 import { StatusBadge, TextLink } from '../../components/values.js';
 import { chooseTrialStep, type TrialStep } from './failure-steps.js';
 import { JourneyEvents } from './journey-page.js';
-import { Loaded, Notice } from './parts.js';
+import { ActionError, Loaded, Notice } from './parts.js';
 import { counted, letterAddress, subjectName } from './words.js';
 
 const pollMs = 1_000;
@@ -46,7 +47,10 @@ export const FailurePage = (): ReactNode => {
           aside={
             <Button
               variant={orderId === null ? 'filled' : 'default'}
-              onClick={() => place.mutate(undefined, { onSuccess: ({ id }) => setParameters({ order: id }) })}
+              loading={place.isPending}
+              onClick={ignoringSecondClick(() =>
+                place.mutate(trialOrder, { onSuccess: ({ id }) => setParameters({ order: id }) }),
+              )}
             >
               {orderId === null ? 'Place an order' : 'Place another order'}
             </Button>
@@ -57,7 +61,7 @@ export const FailurePage = (): ReactNode => {
           ) : (
             <Trial key={orderId} orderId={orderId} handlers={handlers} />
           )}
-          <Failure error={place.error} />
+          <ActionError error={place.error} />
         </Panel>
       </Stack>
     </>
@@ -80,11 +84,11 @@ const Handler = ({ service, handlers, purpose }: HandlerProps): ReactNode => {
           The {service} handler receives <code>{type}</code>, and {purpose}.
         </Text>
         <StatusBadge badge={isBroken ? { text: 'Broken', tone: 'bad' } : { text: 'Works', tone: 'good' }} />
-        <Button variant="default" onClick={() => change.mutate()}>
+        <Button variant="default" onClick={ignoringSecondClick(() => change.mutate(undefined))}>
           {isBroken ? 'Repair' : 'Break'} the {service} handler
         </Button>
       </Group>
-      <Failure error={change.error} />
+      <ActionError error={change.error} />
     </div>
   );
 };
@@ -113,7 +117,7 @@ const Trial = ({ orderId, handlers }: TrialProps): ReactNode => {
 
 const Step = ({ step, orderId, handlers }: TrialProps & { readonly step: TrialStep }): ReactNode => {
   const send = useOpsAction(sendTrialOrder);
-  const redrive = useOpsAction((letterId: string) => redriveLetter(letterId, {}));
+  const redrive = useOpsAction((letterId: string, key) => redriveLetter(letterId, {}, key));
   const order = <TextLink to={`/shop/orders/${orderId}`}>{subjectName(orderId)}</TextLink>;
   switch (step.type) {
     case 'waiting':
@@ -140,7 +144,7 @@ const Step = ({ step, orderId, handlers }: TrialProps & { readonly step: TrialSt
           <Button display="block" mt="sm" loading={send.isPending} onClick={keepingFocus(() => send.mutate(orderId))}>
             Send the order
           </Button>
-          <Failure error={send.error} />
+          <ActionError error={send.error} />
         </Notice>
       );
     case 'retrying':
@@ -160,7 +164,7 @@ const Step = ({ step, orderId, handlers }: TrialProps & { readonly step: TrialSt
           <Button display="block" mt="sm" loading={redrive.isPending} onClick={keepingFocus(() => redrive.mutate(step.letterId))}>
             Redrive
           </Button>
-          <Failure error={redrive.error} />
+          <ActionError error={redrive.error} />
         </Notice>
       );
     case 'done':
@@ -176,16 +180,16 @@ const Step = ({ step, orderId, handlers }: TrialProps & { readonly step: TrialSt
   }
 };
 
+/** The server can answer between the two clicks of a double click, so disabling the button meanwhile is not enough. */
+const ignoringSecondClick =
+  (act: () => void) =>
+  ({ detail: clicks }: MouseEvent): void => {
+    if (clicks < 2) act();
+  };
+
 const keepingFocus =
   (act: () => void) =>
   ({ currentTarget }: MouseEvent): void => {
     currentTarget.closest<HTMLElement>('[role=status]')?.focus();
     act();
   };
-
-const Failure = ({ error }: { readonly error: Error | null }): ReactNode =>
-  error && (
-    <Notice mt="sm" color="red" role="alert">
-      {error.message}
-    </Notice>
-  );

@@ -2,7 +2,7 @@ import { Stack, Table, Text } from '@mantine/core';
 import type { CancelJobBody, JobList, JobResponse } from '@ordermill/contracts/internal';
 import { useQuery } from '@tanstack/react-query';
 import { type ReactNode, useState } from 'react';
-import { cancelJob, jobsQuery, mostJobs } from '../../api/operations.js';
+import { cancelJob, jobsQuery, mostJobs, subjectQuery } from '../../api/operations.js';
 import { PageHeader, Panel } from '../../components/page.js';
 import { useAddressFilter } from '../../components/pager.js';
 import { StatusBadge } from '../../components/values.js';
@@ -16,6 +16,7 @@ type Choice = CancelJobBody & Pick<JobResponse, 'type' | 'subject'>;
 export const JobsPage = (): ReactNode => {
   const { filter, choose } = useAddressFilter(['consumer', 'search']);
   const { consumer = '', search } = filter;
+  const { data: subject = search } = useQuery(subjectQuery(search));
   const [choice, setChoice] = useState<Choice>();
   return (
     <>
@@ -23,7 +24,7 @@ export const JobsPage = (): ReactNode => {
         title={`Jobs of ${serviceTitle(consumer)}`}
         below="Events that are still in RabbitMQ appear under Queues instead."
       />
-      <Loaded query={useQuery(jobsQuery(consumer, search))} what="jobs">
+      <Loaded query={useQuery(jobsQuery(consumer, subject))} what="jobs">
         {({ tracked, running, waiting, groups, data }) => (
           <Stack gap="lg">
             {groups.length > 0 && <Groups groups={groups} />}

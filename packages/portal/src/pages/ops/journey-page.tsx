@@ -9,7 +9,7 @@ import { useSession } from '../../api/session.js';
 import { CopyIcon } from '../../components/copy-button.js';
 import { Money, RelativeTime, StatusBadge, TextLink } from '../../components/values.js';
 import { PageHeader, Panel } from '../../components/page.js';
-import { timeOfDay } from '../../format/dates.js';
+import { dateAndTime, dateOnly, timeOfDay } from '../../format/dates.js';
 import { type Badge, orderStatuses } from '../../format/words.js';
 import { Loaded, Notice, Payload, SearchField, Subject, useHasOrders, useSubjectName } from './parts.js';
 import { duration, isNeverDue, journeyAddress, letterAddress, namedServices, serviceTitle } from './words.js';
@@ -148,7 +148,7 @@ const Waiting = ({ journey: { deadLetters, retries = [], timers, firedTimers = [
       <Panel title="Timers">
         {firedTimers.map(({ service, consumer = service, key, type, firedAt }) => (
           <Text key={`${consumer} ${key} ${firedAt}`} size="sm">
-            <strong>{type}</strong> of {serviceTitle(consumer)} fired <RelativeTime value={firedAt} />, at {timeOfDay(firedAt)}
+            <strong>{type}</strong> of {serviceTitle(consumer)} fired <RelativeTime value={firedAt} />, on {dateAndTime(firedAt)}
           </Text>
         ))}
         {timers.map(({ service, consumer = service, key, type, due, error }) => (
@@ -183,12 +183,14 @@ export const JourneyEvents = ({
         return (
           <Timeline.Item key={`${event.source} ${event.id}`} title={event.type}>
             <Text size="sm" c="dimmed">
-              {timeOfDay(event.time)} (+{duration(Math.max(0, Date.parse(event.time) - began))}) by {serviceTitle(service)}
+              {dateOnly(event.time)} {timeOfDay(event.time)} (+{duration(Math.max(0, Date.parse(event.time) - began))}) by{' '}
+              {serviceTitle(service)}
               {event.actor !== null && event.actor !== service && ` for ${event.actor}`}
               {cause && `, after ${cause.type}`}
             </Text>
             {correlationId !== undefined && <Subject value={event.subject ?? null} />}
             <Deliveries event={event} />
+            {event.deliveries.some(({ lost }) => lost) && <TextLink to="/ops/lost-events">Open lost events</TextLink>}
             {operations
               .filter(({ eventId }) => eventId === event.id)
               .map(({ id, action, actor, at, error }) => (
@@ -224,7 +226,7 @@ const Deliveries = ({ event: { type, internal, deliveries } }: { readonly event:
     </Group>
   );
 
-const deliveryBadge = ({ service, status, running, latencyMs, tries }: DeliveryResponse): Badge => {
+const deliveryBadge = ({ service, status, running, lost, latencyMs, tries }: DeliveryResponse): Badge => {
   const name = serviceTitle(service);
   const attempts = tries !== null && tries > 1 ? `, ${tries} attempts` : '';
   switch (status) {
@@ -236,6 +238,7 @@ const deliveryBadge = ({ service, status, running, latencyMs, tries }: DeliveryR
     case 'dead':
       return { text: `${name}: dead letter${attempts}`, tone: 'bad' };
     case 'waiting':
+      if (lost) return { text: `${name}: lost`, tone: 'bad' };
       return { text: `${name}: ${running ? 'running' : 'waiting'}`, tone: 'active' };
     case 'discarded':
       return { text: `${name}: discarded`, tone: 'neutral' };

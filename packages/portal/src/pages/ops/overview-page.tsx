@@ -8,14 +8,14 @@ import { PageHeader, Panel } from '../../components/page.js';
 import { StatusBadge, TextLink } from '../../components/values.js';
 import { type Badge, sentence } from '../../format/words.js';
 import { describeProblems, describeShopWork, type Problem } from './problems.js';
-import { Loaded, Notice, Rows } from './parts.js';
+import { ActionError, Loaded, Notice, Rows } from './parts.js';
 import { duration, numeral, serviceTitle } from './words.js';
 
 /** The state of each service, and then what needs attention. */
 export const OverviewPage = () => {
   const status = useQuery(statusQuery);
   const isShop = useSession().mode !== 'none';
-  const problems = describeProblems(status.data?.problems ?? [], isShop);
+  const problems = describeProblems(status.data?.problems ?? [], isShop, status.data?.outages);
   const shopWork = describeShopWork(status.data?.problems ?? [], isShop);
   return (
     <>
@@ -117,7 +117,7 @@ const CrashTestSection = () => {
     <Panel
       title="Crash test"
       aside={
-        <Button color="red" loading={isRunning} onClick={() => start.mutate()}>
+        <Button color="red" loading={isRunning} onClick={() => start.mutate({})}>
           Crash
         </Button>
       }
@@ -127,11 +127,7 @@ const CrashTestSection = () => {
         again and counts the deliveries. Your own data is not touched.
       </Text>
       <div role="status">{'step' in test && <CrashTestResult test={test} />}</div>
-      {start.error && (
-        <Notice mt="md" color="red" title="The crash test did not start" role="alert">
-          {start.error.message}
-        </Notice>
-      )}
+      <ActionError error={start.error} />
     </Panel>
   );
 };

@@ -17,9 +17,10 @@ import {
   type TextInputProps,
 } from '@mantine/core';
 import { useQuery, type UseQueryResult } from '@tanstack/react-query';
-import { type ReactNode, useEffect, useRef } from 'react';
+import { type ReactNode, useEffect, useRef, useState } from 'react';
 import { Link, useLocation } from 'react-router';
 import { consoleQuery, useOpsAction } from '../../api/operations.js';
+import { isUnknown } from '../../api/request.js';
 import { CopyIcon } from '../../components/copy-button.js';
 import { ConfirmDialog, type ConfirmDialogProps } from '../../components/dialog.js';
 import { SteadyRows } from '../../components/steady-rows.js';
@@ -37,7 +38,9 @@ export const Notice = ({ color, ...rest }: NoticeProps) => (
 );
 
 interface LoadedProps<Data> {
-  readonly query: Pick<UseQueryResult<Data>, 'data' | 'error' | 'refetch' | 'dataUpdatedAt' | 'isPlaceholderData'>;
+  readonly query: Pick<UseQueryResult<Data>, 'data' | 'error' | 'dataUpdatedAt' | 'isPlaceholderData'> & {
+    readonly refetch: () => Promise<unknown>;
+  };
   /** In the plural: `queues`. */
   readonly what: string;
   /** For children that have something to show even if an incomplete list is empty. */
@@ -72,7 +75,7 @@ export const Loaded = <Data,>({ query, what, showsUnknown = false, children }: L
       )
     );
   const { data: items, unavailable = [], reasons } = data as { data?: unknown[]; unavailable?: string[]; reasons?: string[] };
-  const isUnknown = unavailable.length > 0 && items?.length === 0;
+  const isUnread = unavailable.length > 0 && items?.length === 0;
   return (
     <Stack aria-busy={isPlaceholderData} opacity={isPlaceholderData ? 0.6 : 1}>
       {failure}
@@ -81,7 +84,7 @@ export const Loaded = <Data,>({ query, what, showsUnknown = false, children }: L
           Its {what} are unknown, or only partly shown. {reasons?.join(' ') ?? 'Check its database and the broker.'}
         </Notice>
       )}
-      <SteadyRows data={showsUnknown || !isUnknown ? data : undefined}>
+      <SteadyRows data={showsUnknown || !isUnread ? data : undefined}>
         {(shown) => shown !== undefined && children(shown)}
       </SteadyRows>
     </Stack>
@@ -100,15 +103,29 @@ export const SmallButton = (props: Pick<ButtonProps, 'loading' | 'children'> & {
 );
 
 interface ActionDialogProps<Input> extends Omit<ConfirmDialogProps, 'action' | 'onAct'> {
-  readonly send: (input: Input) => Promise<unknown>;
+  readonly send: (input: Input, idempotencyKey: string) => Promise<unknown>;
   readonly input: Input;
 }
 
 /** Asks before it sends an operator's change, and closes when the change has succeeded. */
 export const ActionDialog = <Input,>({ send, input, ...dialog }: ActionDialogProps<Input>): ReactNode => {
   const action = useOpsAction(send);
-  return <ConfirmDialog {...dialog} action={action} onAct={() => action.mutate(input, { onSuccess: dialog.onClose })} />;
+  // A repeated DELETE has no stored answer, and is refused if the first one has done the work.
+  const [failed, setFailed] = useState<string>();
+  const act = (): void => {
+    setFailed(isUnknown(action.error) ? 'The first request may have done this already' : undefined);
+    action.mutate(input, { onSuccess: dialog.onClose });
+  };
+  return <ConfirmDialog {...dialog} failed={failed ?? dialog.failed} action={action} onAct={act} />;
 };
+
+/** The failure or the unknown outcome of an action that has no dialog. */
+export const ActionError = ({ error }: { readonly error: Error | null }): ReactNode =>
+  error && (
+    <Notice mt="sm" color={isUnknown(error) ? 'yellow' : 'red'} role="alert">
+      {error.message} {isUnknown(error) && 'It is not known whether this went through. Trying again is safe.'}
+    </Notice>
+  );
 
 interface SelectFieldProps extends Omit<NativeSelectProps, 'onChange'> {
   readonly onChange: (value: string) => void;

@@ -1,4 +1,4 @@
-import type { StatusProblem } from '@ordermill/contracts/internal';
+import type { Outage, StatusProblem } from '@ordermill/contracts/internal';
 import { counted, journeyAddress, namedServices } from './words.js';
 
 export interface Problem {
@@ -10,9 +10,27 @@ export interface Problem {
   readonly act?: string;
 }
 
-/** A notice for each problem of the status, in its order. `isShop` says whether the portal has the pages of orders. */
-export const describeProblems = (problems: readonly StatusProblem[], isShop: boolean): readonly Problem[] =>
-  problems.filter((problem) => !(isShop && isShopWork(problem))).map((problem) => describeProblem(problem, isShop));
+/** A notice for each outage, and then for each problem that no outage explains. `isShop` says whether the portal has the pages of orders. */
+export const describeProblems = (
+  problems: readonly StatusProblem[],
+  isShop: boolean,
+  outages: readonly Outage[] = [],
+): readonly Problem[] => {
+  const unexplained = outages.length === 0 ? problems : problems.filter(({ inOutage }) => !inOutage);
+  const others = unexplained.filter((problem) => !(isShop && isShopWork(problem)));
+  return [...outages.map(describeOutage), ...others.map((problem) => describeProblem(problem, isShop))];
+};
+
+const describeOutage = ({ server, service, message, affected }: Outage): Problem => {
+  const services = affected.length === 0 && service !== undefined ? [service] : affected;
+  return {
+    isUrgent: true,
+    title: services.length === 0 ? `${server} does not work` : `${server} does not work for the ${namedServices(...services)}`,
+    text: capitalize(message),
+  };
+};
+
+const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
 /** Today lists the payment cases of orders for the shop's staff. A console without the shop has no such page, so it shows each case itself. */
 const isShopWork = ({ service, code, orderId }: StatusProblem): boolean =>
@@ -87,7 +105,7 @@ const describeProblem = ({ service = '', code, severity, message, orderId }: Sta
   return {
     isUrgent: severity === 'error',
     title: `The ${name} needs attention`,
-    text: message.charAt(0).toUpperCase() + message.slice(1),
+    text: capitalize(message),
     ...known[code],
     ...(orderId !== undefined && { to: isShop ? `/orders/${orderId}` : journeyAddress(orderId), act: 'Open order' }),
   };

@@ -12,7 +12,7 @@ import {
 import { Panel } from '../../components/page.js';
 import { RelativeTime } from '../../components/values.js';
 import { dateAndTime } from '../../format/dates.js';
-import { ActionDialog, Actions, SelectField, SmallButton } from './parts.js';
+import { ActionDialog, ActionError, Actions, SelectField, SmallButton } from './parts.js';
 import { namedServices, numeral, serviceChoices, serviceTitle } from './words.js';
 
 interface ReplayProgressProps {
@@ -54,6 +54,7 @@ export const ReplayProgress = ({ replay, to, detail, onStop, children }: ReplayP
       </Group>
       {isRunning && <Progress value={(sent / Math.max(total, 1)) * 100} aria-label={`Replay to ${serviceTitle(to)}`} animated />}
       {error !== null && <Text size="sm">{status === 'failed' ? error : `Paused, and continues by itself: ${error}`}</Text>}
+      {isRunning && <ActionError error={stop.error} />}
       {children}
     </Stack>
   );
@@ -123,7 +124,7 @@ const ReplayDialog = ({ consumer: to, patterns, onClose }: ConsumerProps & { rea
       title={`Replay events to the ${namedServices(to)}`}
       act="Replay"
       failed="The replay did not start"
-      send={(time) => startConsumerReplay({ service, to, types, since: new Date(time).toISOString(), force })}
+      send={(time, key) => startConsumerReplay({ service, to, types, since: new Date(time).toISOString(), force }, key)}
       isPossible={types.length > 0 && !Number.isNaN(Date.parse(since))}
       input={since}
       onClose={onClose}

@@ -3,7 +3,7 @@ import type { OrderResponse, PaymentResponse, Refund, ReturnResponse } from '@or
 import { isOnCredit, isZero, refundableOf } from '../../format/money.js';
 import { awaitsMoney, isManual, wouldOvercharge } from '../../format/payments.js';
 import { isInParcels } from '../../format/pieces.js';
-import { awaitsOnlyApprovals, isPartlySent, notCancellable } from '../../format/words.js';
+import { awaitsOnlyApprovals, isErased, isPartlySent, notCancellable } from '../../format/words.js';
 import { piecesToCancel, piecesToReturn } from './changeable-pieces.js';
 import { isNothingPaid } from './refund-suggestion.js';
 import { canWithdraw } from './withdrawal.js';
@@ -68,13 +68,15 @@ export const chooseActions = (situation: Situation): ActionChoice => {
 const findPossibleActions = ({ order, payment, sendsParcels }: Situation): Readonly<Record<Action, boolean>> => {
   const isCancelled = order.status === 'cancelled';
   const hasLeftWhole = hasLeft(order) && !isInParcels(order);
+  // An erased order takes no tracking data, and its customer gets no new order.
+  const hasCustomer = !isErased(order.userId);
   const isUnpaid = payment !== undefined && isRecordable(payment);
   return {
     send: isReadyToSend(order) && (sendsParcels || !isPartlySent(order)),
     printSlip: isReadyToSend(order),
     deliver: order.status === 'sent' && !isPartlySent(order),
-    editTracking: hasLeftWhole,
-    sendAgain: hasLeftWhole,
+    editTracking: hasLeftWhole && hasCustomer,
+    sendAgain: hasLeftWhole && hasCustomer,
     // An open dispute holds the order until it ends.
     release: order.holdReason === 'admin' || order.holdReason === 'dispute_lost',
     hold: isOpen(order) && !order.holdReason,

@@ -11,6 +11,7 @@ import { Loaded } from '../ops/parts.js';
 import { Facts } from '../order-details.js';
 import type { OrderProps } from '../order-view.js';
 import { FormDialog, useAsOpened } from './form-dialog.js';
+import { PersonalDataActions } from './personal-data.js';
 import { otherMetadata } from './replacements.js';
 import { GrantVoucher } from './voucher-actions.js';
 import { VoucherItem } from './voucher-item.js';
@@ -27,8 +28,9 @@ export const CustomerPanel = ({ order }: OrderProps): ReactNode => (
     <Facts
       facts={[['Name', order.customer?.name], ['Email', order.customer?.email], ['Id', order.userId], ...otherMetadata(order)]}
     />
-    <Group mt="sm">
+    <Group mt="sm" gap="xs">
       <ChangeCustomer order={order} />
+      <PersonalDataActions key={order.id} order={order} />
     </Group>
   </Panel>
 );
