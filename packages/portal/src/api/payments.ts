@@ -1,27 +1,35 @@
 import type { CheckoutResponse, PaymentProviderList, PaymentResponse } from '@ordermill/contracts';
-import { useQuery, useQueryClient } from '@tanstack/react-query';
+import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
 import { type CardDetails, reload } from './orders.js';
-import { isNotFound, postTo, queryOf, useAction } from './request.js';
+import { isNotFound, postTo, queryOf, request, useAction } from './request.js';
 
 export const paymentPath = (...segments: readonly string[]): string =>
   `/api/payments/${segments.map(encodeURIComponent).join('/')}`;
 
-export const usePaymentAction = <Body, Answer>(orderId: string, path: string) => {
+const usePaymentOptions = (orderId: string) => {
   const client = useQueryClient();
-  return useAction(postTo<Body, Answer>(path), {
+  return {
     // The payment of a new order can be late.
-    retry: (count, error) => isNotFound(error) && error.code === 'payment_not_found' && count < 4,
+    retry: (count: number, error: Error) => isNotFound(error) && error.code === 'payment_not_found' && count < 4,
     // The cache would otherwise keep the request, including the card number.
     gcTime: 0,
     onSettled: () => reload(client, orderId),
-  });
+  };
 };
+
+export const usePaymentAction = <Body, Answer>(orderId: string, path: string) =>
+  useAction(postTo<Body, Answer>(path), usePaymentOptions(orderId));
 
 export const usePayByCard = (orderId: string) =>
   usePaymentAction<{ readonly creditCardDetails: CardDetails }, PaymentResponse>(orderId, paymentPath('pay', orderId));
 
+/** Opening a payment page moves no money, so after a lost answer the customer may choose another provider. */
 export const useCheckout = (orderId: string) =>
-  usePaymentAction<{ readonly provider?: string }, CheckoutResponse>(orderId, paymentPath(orderId, 'checkout'));
+  useMutation({
+    ...usePaymentOptions(orderId),
+    mutationFn: (body: { readonly provider?: string }) =>
+      request<CheckoutResponse>(paymentPath(orderId, 'checkout'), { method: 'POST', body }),
+  });
 
 export type OfferedProvider = PaymentProviderList['data'][number];
 

@@ -118,9 +118,9 @@ export const Confirm = (props: ConfirmProps) => {
 /** Stands in for a form while the outcome of its action is unknown, so that the input cannot change. */
 export const NoAnswer = ({ action, onRetry }: Pick<ConfirmProps, 'action'> & { readonly onRetry: () => void }) => (
   <Alert color="yellow" title="It is not known whether this went through" role="alert">
-    <p style={{ marginTop: 0 }}>{action.error?.message}</p>
+    <p>{action.error?.message}</p>
     <p>Try again to find out. This sends the same request, so nothing happens twice.</p>
-    <Button autoFocus data-autofocus loading={action.isPending} onClick={onRetry}>
+    <Button mt="sm" autoFocus data-autofocus loading={action.isPending} onClick={onRetry}>
       Try again
     </Button>
   </Alert>

@@ -99,7 +99,7 @@ const OrderForm = ({ start }: { readonly start: OrderEntry }): ReactNode => {
   const refused = placing.error instanceof ApiProblem ? placing.error.fields : {};
 
   useLeaveQuestion(
-    isEdited,
+    isEdited || isUnknown(placing.error),
     isUnknown(placing.error) ? 'This order may have been placed. Leave without finding out?' : 'Leave, and discard this order?',
   );
   useEffect(() => {

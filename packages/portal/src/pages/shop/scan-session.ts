@@ -75,7 +75,7 @@ export class ScanSession {
       if (waiting && waiting.id !== order.id) this.refuse(`${titleOf(waiting)} was not sent: its label was not scanned.`);
       if (other) return this.refuse(`Several orders have the number ${code}. Choose the order in the list, and mark it as sent.`);
       const repeat = this.unanswered.get(order.id);
-      if (repeat) return repeat();
+      if (repeat && order.status !== 'cancelled') return repeat();
       const obstacle = obstacleOf(order) ?? whyOutdated(order, readSlipCode(code)?.version);
       if (obstacle !== undefined) return this.refuse(`${titleOf(order)} ${obstacle}`);
       if (!withLabels) return this.send(order, {});
