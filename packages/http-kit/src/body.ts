@@ -5,19 +5,43 @@ import { bodyParser } from '@koa/bodyparser';
 import { isNestedTooDeep, maxNesting } from '@ordermill/eventing/internal';
 import { DomainError } from '@ordermill/kernel';
 import type { Middleware } from 'koa';
+import type { PrincipalState } from './authentication.js';
+import { BodyBudget, type Shrink } from './body-budget.js';
 import type { RequestState } from './log.js';
 import { HttpProblem } from './errors.js';
 
 const methodsWithBody = new Set(['POST', 'PUT', 'PATCH']);
 
 /** Reads the JSON object in the body of a request into `ctx.request.body`, which is `{}` without a body. */
-export const readBody: Middleware<RequestState> = async (ctx, next) => {
+export const readBody: Middleware<RequestState & Partial<Pick<PrincipalState, 'principal'>>> = async (ctx, next) => {
   if (!hasBody(ctx.req)) ctx.request.body = {};
-  else if (methodsWithBody.has(ctx.method) && !parsedRequests.has(ctx.req)) {
-    ctx.request.body = await readObject(ctx);
-    parsedRequests.add(ctx.req);
+  if (!hasBody(ctx.req) || !methodsWithBody.has(ctx.method) || parsedRequests.has(ctx.req)) {
+    await next();
+    return;
   }
-  await next();
+  if (!ctx.is('json', '+json')) throw new HttpProblem(415, 'unsupported_media_type', 'Content-Type must be application/json.');
+
+  const shrink = await budget.reserve(ctx.state.principal?.userId ?? ctx.ip, maxSizeOf(ctx.req)).catch(async (error: unknown) => {
+    await discardRest(ctx.req);
+    throw error;
+  });
+  try {
+    ctx.request.body = await readObject(ctx, shrink);
+    parsedRequests.add(ctx.req);
+    await next();
+  } finally {
+    shrink(0);
+  }
+};
+
+const budget = new BodyBudget();
+const maxBodyBytes = 1024 * 1024;
+
+/** The size of a chunked or compressed body is known only when it has been read. A body that is too large is refused unread. */
+const maxSizeOf = ({ headers }: IncomingMessage): number => {
+  if (headers['content-length'] === undefined || headers['content-encoding'] !== undefined) return maxBodyBytes;
+  const length = Number(headers['content-length']);
+  return length > maxBodyBytes ? 0 : length;
 };
 
 /** A request passes `readBody` again if the route of an extension hands it on to the service's own route. */
@@ -27,7 +51,7 @@ const parsedRequests = new WeakSet<IncomingMessage>();
 const parser = bodyParser({
   enableTypes: ['text'],
   extendTypes: { text: ['*/*'] },
-  textLimit: '1mb',
+  textLimit: maxBodyBytes,
   encoding: 'binary',
 });
 
@@ -69,9 +93,10 @@ const problemOfParser = (error: unknown): Error => {
   return invalidJson();
 };
 
-const readObject = async (ctx: Context): Promise<object> => {
-  if (!ctx.is('json', '+json')) throw new HttpProblem(415, 'unsupported_media_type', 'Content-Type must be application/json.');
-  const body = parseJson(await readBytes(ctx));
+const readObject = async (ctx: Context, shrink: Shrink): Promise<object> => {
+  const bytes = await readBytes(ctx);
+  shrink(bytes.length);
+  const body = parseJson(bytes);
   if (typeof body !== 'object' || body === null || Array.isArray(body))
     throw invalidBody('invalid_request', 'must be a JSON object');
   if (isNestedTooDeep(body)) throw invalidBody('invalid_request', `must not be nested deeper than ${maxNesting} levels`);

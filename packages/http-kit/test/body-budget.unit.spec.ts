@@ -1,0 +1,59 @@
+import { gzipSync } from 'node:zlib';
+import { expect } from 'chai';
+import { BodyBudget } from '../src/body-budget.js';
+import { serve } from './support/serve.js';
+
+const mebibyte = 1024 * 1024;
+
+describe('The limit for large bodies', () => {
+  const createBudget = (waitMs: number) => new BodyBudget({ totalBytes: 3 * mebibyte, bytesPerUser: 2 * mebibyte, waitMs });
+  const outcomeOf = (reserving: Promise<unknown>) => reserving.then(() => 'started').catch((error: unknown) => error);
+
+  it("refuses what exceeds a user's share or the total, but no small body", async () => {
+    const budget = createBudget(0);
+    await budget.reserve('ada', 2 * mebibyte);
+    expect(await outcomeOf(budget.reserve('ada', mebibyte))).to.deep.include({ status: 429, headers: { 'Retry-After': '5' } });
+    expect(await outcomeOf(budget.reserve('bob', mebibyte))).to.equal('started');
+    expect(await outcomeOf(budget.reserve('eve', mebibyte))).to.include({ status: 429 });
+    expect(await outcomeOf(budget.reserve('ada', 1_000))).to.equal('started');
+  });
+
+  it('starts a waiting request when a body turns out to be small, and frees its bytes only once', async () => {
+    const budget = createBudget(0);
+    const shrink = await budget.reserve('ada', 2 * mebibyte);
+    const waiting = budget.reserve('ada', 2 * mebibyte);
+    shrink(1_000);
+    expect(await outcomeOf(waiting)).to.equal('started');
+    shrink(0);
+    expect(await outcomeOf(budget.reserve('ada', mebibyte))).to.include({ status: 429 });
+  });
+
+  const large = JSON.stringify({ text: 'x'.repeat(mebibyte - 100) });
+  const requests = {
+    plain: { body: large, headers: {} },
+    compressed: { body: gzipSync(large), headers: { 'Content-Encoding': 'gzip' } },
+  };
+  for (const [name, { body, headers }] of Object.entries(requests))
+    it(`lets a route work on four ${name} bodies of a user at once, and on the next when one has failed`, async () => {
+      const failures: (() => void)[] = [];
+      let [running, maxRunning, entered] = [0, 0, 0];
+      const { call } = await serve((router) =>
+        router.post('/slow', async () => {
+          running += 1;
+          entered += 1;
+          maxRunning = Math.max(maxRunning, running);
+          await new Promise<void>((resolve) => {
+            failures.push(resolve);
+            if (entered === 12) for (const fail of failures) fail();
+            else if (failures.length === 4) setTimeout(failures.shift() ?? resolve, 10);
+          });
+          running -= 1;
+          throw new Error('failed');
+        }),
+      );
+      const send = () => call('/slow', { method: 'POST', body, headers: { 'Content-Type': 'application/json', ...headers } });
+      const responses = await Promise.all(Array.from({ length: 12 }, send));
+      expect(responses.map(({ status }) => status)).to.deep.equal(Array.from({ length: 12 }, () => 500));
+      expect(maxRunning).to.equal(4);
+    });
+});
