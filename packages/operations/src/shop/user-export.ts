@@ -1,41 +1,111 @@
+import { Readable } from 'node:stream';
 import type { ServiceDatabase } from '@ordermill/console/internal';
+import type { OrderNote } from '@ordermill/contracts';
 import { archiveService } from '@ordermill/contracts/internal';
-import { exportEvents } from '@ordermill/event-store-core/operations';
+import { archivedEventsSql } from '@ordermill/event-store-core/operations';
 import { exportOrders } from '@ordermill/order-core/operations';
 import { withRefundNotes } from '@ordermill/payment-core/operations';
 import type { z } from 'zod';
 import { askServices, findAddedServices } from './added-services.js';
 import { databaseOf, listUncovered, readOrders, views, withoutMissing } from './user-data.js';
 
-/** Everything that the services store about a user. */
-export const exportUser = async (userId: string, databases: readonly ServiceDatabase[]) => {
-  const rowsOf = async (service: 'payment' | 'voucher') => {
-    const { rows: text, response } = views[service];
-    const rows = await databaseOf(databases, service).query<Record<string, unknown>>({ text, values: [userId] });
-    // Empty columns, missing columns and fields within them get the defaults of the API.
-    const valueOf = (field: z.ZodType, stored: unknown): unknown => {
-      const parsed = field.safeParse(stored ?? null);
-      return parsed.success ? parsed.data : (stored ?? undefined);
-    };
-    const fields = Object.entries<z.ZodType>(response.shape);
-    return rows.map((row) => Object.fromEntries(fields.map(([name, field]) => [name, valueOf(field, row[snakeCase(name)])])));
+type Row = Readonly<Record<string, unknown>>;
+type Batches = AsyncIterable<readonly object[]> | Iterable<readonly object[]>;
+
+/**
+ * Streams everything that the services store about a user, as one JSON object. It rejects if a database or an added service does not
+ * answer at first. A later failure ends the stream with an error, so that a client never takes a part for the whole.
+ */
+export const exportUser = async (userId: string, all: readonly ServiceDatabase[]): Promise<Readable> => {
+  const [ofOrders, ofPayments] = [databaseOf(all, 'order'), databaseOf(all, 'payment')];
+  const { ids, orderIds } = await readOrders(userId, all);
+  const notes: OrderNote[] = [];
+  const lists: Readonly<Record<string, Batches>> = {
+    orders: await readInBatches(ofOrders, views.order.rows, userId, 'id', async (rows) => {
+      const exported = await exportOrders(ofOrders, rows);
+      notes.push(...exported.notes);
+      return exported.orders;
+    }),
+    // Reading the orders has filled this list by the time it is written.
+    notes: [notes],
+    payments: await readInBatches(ofPayments, views.payment.rows, userId, 'order_id', (rows) =>
+      withRefundNotes(ofPayments, toResponses(views.payment.response, rows)),
+    ),
+    vouchers: await readInBatches(databaseOf(all, 'voucher'), views.voucher.rows, userId, 'order_id', (rows) =>
+      toResponses(views.voucher.response, rows),
+    ),
+    events: await readInBatches(databaseOf(all, archiveService), archivedEventsSql, ids, 'position', (rows) =>
+      rows.map(({ event, position }) => ({ ...(event as object), position: Number(position) })),
+    ),
   };
-  const [ofOrders, ofPayments] = [databaseOf(databases, 'order'), databaseOf(databases, 'payment')];
-  const [{ orders, notes }, payments, vouchers] = await Promise.all([
-    exportOrders(ofOrders, userId),
-    rowsOf('payment').then((rows) => withRefundNotes(ofPayments, rows)),
-    rowsOf('voucher'),
-  ]);
-  const { ids, orderIds } = await readOrders(userId, databases);
-  const events = await exportEvents(databaseOf(databases, archiveService), ids);
-  const ofShop = { userId, orders, notes, payments, vouchers, events };
-  const { answering, uncovered } = await findAddedServices(await withoutMissing(databases));
+  const { answering, uncovered } = await findAddedServices(await withoutMissing(all));
   const results = await askServices(answering, { export: { userId, orderIds } });
   // A service can be named "notes".
-  const ofServices = results.map(
-    ([service, result]) => [Object.hasOwn(ofShop, service) ? `${service}Service` : service, result] as const,
-  );
-  return { ...ofShop, ...Object.fromEntries(ofServices), ...listUncovered(uncovered) };
+  const ofServices = results.map(([name, result]) => [Object.hasOwn(lists, name) ? `${name}Service` : name, result] as const);
+  return Readable.from(writeJson({ userId, ...Object.fromEntries(ofServices), ...listUncovered(uncovered) }, lists), {
+    objectMode: false,
+  });
+};
+
+async function* writeJson(fields: object, lists: Readonly<Record<string, Batches>>): AsyncGenerator<string> {
+  yield JSON.stringify(fields).slice(0, -1);
+  for (const [name, batches] of Object.entries(lists)) {
+    yield `,"${name}":[`;
+    let separator = '';
+    for await (const batch of batches) {
+      if (batch.length === 0) continue;
+      yield separator + JSON.stringify(batch).slice(1, -1);
+      separator = ',';
+    }
+    yield ']';
+  }
+  yield '}';
+}
+
+const batchBytes = 1024 * 1024;
+
+/** Lists the keys and sizes of a query's rows now, and reads about a mebibyte of the rows whenever the next batch is needed. */
+const readInBatches = async (
+  database: ServiceDatabase,
+  query: string,
+  parameter: unknown,
+  keyColumn: string,
+  convert: (rows: readonly Row[]) => Promise<readonly object[]> | readonly object[],
+): Promise<Batches> => {
+  const sizes = await database.query<{ key: string; bytes: number }>({
+    text: `select ${keyColumn} as key, octet_length(stored::text) as bytes from (${query}) stored`,
+    values: [parameter],
+  });
+  const batches: string[][] = [];
+  let room = 0;
+  for (const { key, bytes } of sizes) {
+    if (room <= 0) {
+      batches.push([]);
+      room = batchBytes;
+    }
+    batches.at(-1)?.push(key);
+    room -= bytes;
+  }
+  const text = `select * from (${query}) stored where ${keyColumn} = any($2)`;
+  return {
+    async *[Symbol.asyncIterator]() {
+      for (const keys of batches) {
+        const rows = await database.query<Row>({ text, values: [parameter, keys] });
+        if (rows.length < keys.length) throw new Error("the user's data was erased or rebuilt during its export");
+        yield await convert(rows);
+      }
+    },
+  };
+};
+
+/** Empty columns, missing columns and fields within them get the defaults of the API. */
+const toResponses = (response: z.ZodObject, rows: readonly Row[]): readonly Row[] => {
+  const valueOf = (field: z.ZodType, stored: unknown): unknown => {
+    const parsed = field.safeParse(stored ?? null);
+    return parsed.success ? parsed.data : (stored ?? undefined);
+  };
+  const fields = Object.entries<z.ZodType>(response.shape);
+  return rows.map((row) => Object.fromEntries(fields.map(([name, field]) => [name, valueOf(field, row[snakeCase(name)])])));
 };
 
 const snakeCase = (name: string): string => name.replaceAll(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);

@@ -241,6 +241,29 @@ describe('Personal data', () => {
     expect(JSON.parse(stdout)).to.deep.equal(after);
   });
 
+  it('is exported completely and in order, although it takes several batches', async () => {
+    const metadata = Object.fromEntries(Array.from({ length: 20 }, (_, key) => [`key${key}`, 'x'.repeat(490)]));
+    const items = Array.from({ length: 60 }, () => ({ name: 'Mug', price: '1.00', metadata }));
+    const ids: string[] = [];
+    for (let count = 0; count < 3; count++) {
+      const response = await system.admin.call('/api/orders', {
+        method: 'POST',
+        body: JSON.stringify({ items, customer: { id: 'large' } }),
+      });
+      ids.push(orderResponse.parse(await response.json()).id);
+    }
+    const createdIn = ({ events }: UserExport) =>
+      events.filter(({ type }) => type === 'order.created').map(({ subject }) => subject);
+    const data = await until(
+      () => exported('large'),
+      (found) => createdIn(found).length >= ids.length,
+    );
+    expect(data.orders.map(({ id }) => id)).to.deep.equal(ids);
+    expect(createdIn(data)).to.have.members(ids);
+    const positions = data.events.map(({ position }) => position);
+    expect(positions).to.deep.equal(positions.toSorted((a, b) => a - b));
+  });
+
   it('includes the granted vouchers of a customer without orders, which are exported and erased', async () => {
     const { url, admin } = system;
     const post = async (path: string, key: string, body: object = {}) => {

@@ -1,13 +1,7 @@
-import type { ErasureSql, OperatedDatabase } from '@ordermill/service-kit/internal';
+import type { ErasureSql } from '@ordermill/service-kit/internal';
 
-/** The archived events of these orders, oldest first. */
-export const exportEvents = async (database: OperatedDatabase, orderIds: readonly string[]): Promise<readonly object[]> => {
-  const rows = await database.query<{ position: string; event: object }>({
-    text: 'select position, event from archive where subject = any($1) order by position',
-    values: [orderIds],
-  });
-  return rows.map(({ position, event }) => ({ ...event, position: Number(position) }));
-};
+/** SQL: the archived events of the orders `$1`, oldest first. */
+export const archivedEventsSql = 'select position, event from archive where subject = any($1) order by position';
 
 /** The route of an extension may have answered with text that is not JSON. */
 const typeOfResponse = `(case when headers ->> 'Content-Type' ~ '^application/([^;]+[+])?json(;|$)' then body::json ->> 'type' end)`;

@@ -59,12 +59,11 @@ const erasedColumns = (erased: ErasureSql['erased']): Readonly<Record<string, st
   return values;
 };
 
-/** The orders of a user as the API returns them, and the notes about them. Both are oldest first. */
+/** Converts rows of `orderData.rows` to orders as the API returns them, and reads the notes about them. */
 export const exportOrders = async (
   database: OperatedDatabase,
-  userId: string,
+  rows: readonly object[],
 ): Promise<{ readonly orders: readonly OrderResponse[]; readonly notes: readonly OrderNote[] }> => {
-  const rows = await database.query<Record<string, unknown>>({ text: orderData.rows, values: [userId] });
   const orders = await withMilestones(
     database,
     rows.map((row) => fromRow(inCamelCase(row) as unknown as OrderRow)),
