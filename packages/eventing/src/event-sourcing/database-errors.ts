@@ -1,7 +1,15 @@
 // Separate from database.ts, because the entry `internal` exports these names and must load without TypeORM.
 import { DomainError } from '@ordermill/kernel';
 import pg from 'pg';
-import { chainOf, codeOf, connectionStateAfter, isConnectionError, isOutage, lockTimeout } from '../core/database-client.js';
+import {
+  chainOf,
+  codeOf,
+  connectionStateAfter,
+  isConnectionError,
+  isOutage,
+  lockTimeout,
+  sqlStateOf,
+} from '../core/database-client.js';
 
 /** A statement fails after this many milliseconds. */
 export const longestQuery = 30_000;
@@ -56,5 +64,9 @@ export const isDatabaseOutage = (error: unknown): boolean =>
     return isOutage(each) || connectionStateAfter(each) === 'failed' || (isFromTypeOrm && isConnectionError(each));
   });
 
-export const unreachable = (cause: unknown): DomainError =>
-  new DomainError('unavailable', 'store_unavailable', 'the database cannot be reached', { cause });
+const diskFull = '53100';
+
+export const unreachable = (cause: unknown): DomainError => {
+  const message = sqlStateOf(cause) === diskFull ? "the database's disk is full" : 'the database cannot be reached';
+  return new DomainError('unavailable', 'store_unavailable', message, { cause });
+};

@@ -67,7 +67,8 @@ const startOnce = async ({ program, user, cluster, logFile, log }: ServerOptions
   const exited = new Promise<void>((resolve) => child.once('exit', () => resolve()));
   const closed = once(child, 'close').then(() => false);
   const file = createWriteStream(logFile, { mode: 0o600 }).on('error', (error) => log(`${logFile}: ${error.message}`));
-  child.stderr.pipe(file);
+  // `pipe` would pause the output if the disk is full, so the line that ends the start would never be read.
+  child.stderr.on('data', (chunk: Buffer) => file.write(chunk)).on('end', () => file.end());
   child.stdout.resume();
 
   const lastLines: string[] = [];

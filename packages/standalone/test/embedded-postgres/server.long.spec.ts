@@ -112,6 +112,24 @@ describe('Embedded PostgreSQL', () => {
       await (await startEmbeddedPostgres({ dataDir })).stop();
     }));
 
+  it('starts although its log cannot be written', () =>
+    inUsedDirectory(async (dataDir) => {
+      const { postgres: program } = await findPrograms();
+      const home = join(dataDir, 'postgres');
+      const user = await findServerUser(dataDir, home, program);
+      const lines: string[] = [];
+      // Like a full disk, a folder refuses every write.
+      const server = await startServer({
+        program,
+        user,
+        cluster: join(home, 'cluster'),
+        logFile: home,
+        log: (line) => lines.push(line),
+      });
+      await server.stop();
+      expect(lines.join()).to.include('EISDIR');
+    }));
+
   it('takes another port when another program has taken the first one', () =>
     inUsedDirectory(async (dataDir) => {
       const taken = createServer().listen(0, '127.0.0.1');
