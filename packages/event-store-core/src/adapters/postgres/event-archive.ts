@@ -31,24 +31,9 @@ const personalField = new RegExp(`[{,]"(${personalNames.join('|')})":(?!null|"")
 export class PostgresEventArchive implements EventArchive {
   constructor(private readonly unitOfWork: PostgresUnitOfWork) {}
 
-  async page({ subject, type, timeFrom, timeTo, after, limit }: EventListQuery): Promise<EventPage> {
-    const conditions: readonly (readonly [condition: string, value: unknown])[] = [
-      ['position >', after],
-      ['subject =', subject],
-      ['type =', type],
-      ['time >=', timeFrom && new Date(timeFrom)],
-      ['time <', timeTo && new Date(timeTo)],
-    ];
-    const given = conditions.filter(([, value]) => value !== undefined);
-    const where = given.map(([condition], index) => `${condition} $${index + 1}`).join(' and ');
-    const values = [...given.map(([, value]) => value), limit + 1];
-    const byPosition = `select position, event from archive where ${where} order by position limit $${values.length}`;
-    // By time, all matches are looked up first. Otherwise PostgreSQL may scan all positions until it has found enough.
-    const byTime = `with found as materialized (select position from archive where ${where})
-      select position, event from archive
-      where position = any (array(select position from found order by position limit $${values.length})) order by position`;
-    const isByTime = timeFrom !== undefined || timeTo !== undefined;
-    const rows = await this.read(isByTime ? byTime : byPosition, values);
+  async page(query: EventListQuery): Promise<EventPage> {
+    const { limit } = query;
+    const rows = await this.read(...selectPage(query));
     const data = rows.slice(0, limit).map(toArchived);
     const hasMore = (rows[0]?.found ?? 0) > data.length;
     return { data, nextAfter: hasMore ? (data.at(-1)?.position ?? null) : null };
@@ -180,6 +165,29 @@ export class PostgresEventArchive implements EventArchive {
     return this.unitOfWork.database.query({ text, values: [...values] });
   }
 }
+
+/** The service's sessions plan a statement without its parameters, so each kind of filter needs a statement that leads to its index. */
+const selectPage = ({ subject, type, timeFrom, timeTo, after, limit }: EventListQuery): [text: string, values: unknown[]] => {
+  const values: unknown[] = [after, limit + 1];
+  const filters = ['position > $1'];
+  if (subject !== undefined) filters.push(`subject = $${values.push(subject)}`);
+  if (type !== undefined) filters.push(`type = $${values.push(type)}`);
+  // As literals, the times let PostgreSQL see whether the period is the best filter.
+  if (timeFrom !== undefined) filters.push(`time >= '${inUtc(timeFrom)}'`);
+  if (timeTo !== undefined) filters.push(`time < '${inUtc(timeTo)}'`);
+  const where = filters.join(' and ');
+
+  // By time, all matches are looked up first. Otherwise PostgreSQL may scan all positions until it has found enough.
+  const byTime = `with found as materialized (select position from archive where ${where})
+    select position, event from archive
+    where position = any (array(select position from found order by position limit $2)) order by position`;
+  if (timeFrom !== undefined || timeTo !== undefined) return [byTime, values];
+  // With `type = $3`, PostgreSQL would scan all positions for a rare type. Only the type's index has this order.
+  const byType =
+    'select position, event from archive where (type, position) > ($3, $1) and type <= $3 order by type, position limit $2';
+  if (type !== undefined && subject === undefined) return [byType, values];
+  return [`select position, event from archive where ${where} order by position limit $2`, values];
+};
 
 const toArchived = ({ position, event }: Row): ArchivedEvent => ({ ...event, position: Number(position) });
 

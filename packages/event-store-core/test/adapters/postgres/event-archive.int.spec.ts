@@ -1,6 +1,7 @@
 import { dataSchemaOf, InProcessEventBus, type Processor, Relay } from '@ordermill/eventing/event-sourcing';
 import { Arrivals, InMemoryDeadLetterStore } from '@ordermill/testbed/eventing';
 import { expect } from 'chai';
+import { PostgresEventArchive } from '../../../src/adapters/postgres/event-archive.js';
 import { anEvent, everything, type OpenArchive, openArchive, subject } from '../../support/archives.js';
 import { aReplay } from '../../support/replays.js';
 
@@ -39,6 +40,41 @@ describe('The archive', () => {
     const last = await opened.archive.page({ ...everything, after: second.nextAfter ?? 0 });
     expect([...second.data, ...last.data].map(({ id }) => id)).to.deep.equal(['c', 'd', 'e']);
     expect(last.nextAfter).to.equal(null);
+  });
+
+  it('reads hardly any rows for an empty page by type or period', async () => {
+    const { database, unitOfWork } = opened;
+    await database.pool.query(`
+      insert into archive (id, source, type, subject, time, event)
+      select n, '/order', 'order.step-' || n % 8, n / 8, timestamptz '2026-01-01Z' + n * interval '1 minute', '{}'
+      from generate_series(1, 5000) n;
+      analyze archive`);
+    // The statistics of a transaction count only its own statements, so all of them must use this connection.
+    const client = await database.pool.connect();
+    const query = async ({ text, values }: { text: string; values: unknown[] }) =>
+      (await client.query<object>(text, values)).rows;
+    const archive = new PostgresEventArchive(Object.create(unitOfWork, { database: { value: { query } } }) as typeof unitOfWork);
+    const countRead = async (): Promise<number> => {
+      const text = `select (seq_tup_read + idx_tup_fetch)::integer as read from pg_stat_xact_user_tables where relname = 'archive'`;
+      return Number((await client.query<{ read: number }>(text)).rows[0]?.read);
+    };
+    const filters = [
+      { type: 'order.cancelled' },
+      { type: 'order.cancelled', timeFrom: '2020-01-01T00:00:00Z' },
+      { type: 'order.step-1', timeTo: '2020-01-01T00:00:00Z' },
+      { type: 'order.step-1', subject: 'unknown' },
+    ];
+    try {
+      await client.query('begin');
+      for (const filter of filters) {
+        const before = await countRead();
+        expect((await archive.page({ after: 0, limit: 100, ...filter })).data).to.deep.equal([]);
+        expect((await countRead()) - before, JSON.stringify(filter)).to.be.below(20);
+      }
+    } finally {
+      await client.query('rollback');
+      client.release();
+    }
   });
 
   it('stores a repeated event once, unchanged', async () => {

@@ -37,6 +37,7 @@ const choices: readonly (readonly Partial<OrderListQuery>[])[] = [
     { status: 'confirmed' },
     { status: 'delivered' },
     { fulfilment: 'partial' },
+    { fulfilment: 'none' },
     { returns: 'open' },
     { returns: 'open', status: 'delivered' },
   ],

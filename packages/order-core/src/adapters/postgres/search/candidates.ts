@@ -11,8 +11,11 @@ export const stateOf = (status: string, payment: string | undefined, onHold: boo
   `${status} ${payment ?? 'none'}${onHold ? ' held' : ''}`;
 
 /** Lists every state that passes the filters of a query. */
-export const statesOf = (query: Pick<OrderListQuery, 'status' | 'paymentStatus' | 'onHold'>): readonly string[] => {
-  const statuses = query.status ? [query.status] : orderStatus.options;
+export const statesOf = (
+  query: Pick<OrderListQuery, 'status' | 'paymentStatus' | 'onHold' | 'fulfilment'>,
+): readonly string[] => {
+  const wanted = query.status ? [query.status] : orderStatus.options;
+  const statuses = query.fulfilment === 'none' ? wanted.filter((status) => status !== 'sent' && status !== 'delivered') : wanted;
   const payments = query.paymentStatus ? [query.paymentStatus] : [undefined, ...paymentStatus.options];
   const states: string[] = [];
   for (const status of statuses) {
@@ -26,8 +29,11 @@ export const statesOf = (query: Pick<OrderListQuery, 'status' | 'paymentStatus' 
 };
 
 /** Whether the query needs `order_keys`, because the indexes of `orders` cannot answer it. */
-export const needsKeys = ({ search, paymentStatus: payment, onHold }: OrderListQuery): boolean =>
-  Boolean(search) || payment !== undefined || onHold !== undefined;
+export const needsKeys = (query: OrderListQuery): boolean =>
+  Boolean(query.search) || query.paymentStatus !== undefined || query.onHold !== undefined || listsAllUnsent(query);
+
+const listsAllUnsent = ({ fulfilment, userId, number }: OrderListQuery): boolean =>
+  fulfilment === 'none' && userId === undefined && number === undefined;
 
 /**
  * Finds the orders of one page in `order_keys`. It reads at most one page for each pair of a key and a state, and merges these pages, so the
@@ -71,7 +77,7 @@ class CandidateQuery {
   }
 
   private listWithoutSearch(): string {
-    if (this.orderFilters.length > 0) return this.readOrders(this.orderFilters);
+    if (this.orderFilters.length > 0 && !listsAllUnsent(this.query)) return this.readOrders(this.orderFilters);
     return this.mergePages([this.readKeys(`select '${keyOfAll}'::text`)]);
   }
 
