@@ -1,10 +1,11 @@
 import { Anchor, Group, Stack, Text } from '@mantine/core';
 import type { Dispute, HoldReason, OrderResponse, PaymentResponse, Refund } from '@ordermill/contracts';
-import type { ReactNode } from 'react';
+import { type ReactNode, Suspense } from 'react';
 import { Link } from 'react-router';
 import { useOfferedProviders } from '../../api/payments.js';
 import { useUser } from '../../api/session.js';
 import { CopyIcon } from '../../components/copy-button.js';
+import { lazyPart } from '../../components/lazy-part.js';
 import { Panel, useIsNarrow } from '../../components/page.js';
 import { SteadyRows } from '../../components/steady-rows.js';
 import { dateAndTime } from '../../format/dates.js';
@@ -20,7 +21,6 @@ import { SlowPaymentNotice } from '../slow-payment-notice.js';
 import { isOpen } from './action-choice.js';
 import { ChangeAddress, ChangeBillingAddress } from './change-address.js';
 import { CustomerPanel, VouchersPanel } from './customer-panels.js';
-import { DisputeCases, RecordOutcome } from './dispute-case.js';
 import { CorrectTracking, DeliverOrder, PackingNotice } from './fulfilment-actions.js';
 import { OpenRefundActions } from './money-actions.js';
 import { NotesPanel } from './notes-panel.js';
@@ -29,6 +29,9 @@ import { CancelReturn, ReceiveReturn } from './return-actions.js';
 import { ReplacementLinks, SendAgain } from './send-again.js';
 import { describeForStaff } from './timeline.js';
 import { approverNames, customerName, explainHeldRefund } from './words.js';
+
+const DisputeCases = lazyPart(async () => (await import('./dispute-case.js')).DisputeCases);
+const RecordOutcome = lazyPart(async () => (await import('./dispute-case.js')).RecordOutcome);
 
 /** An order, for the merchant. */
 export const OrderPage = (): ReactNode => <LoadedOrder>{(view) => <Order {...view} />}</LoadedOrder>;
@@ -65,7 +68,9 @@ const Order = (view: OrderViewProps): ReactNode => {
       )}
       <PackingNotice order={order} />
       <ReplacementLinks order={order} />
-      <DisputeCases order={order} payment={payment} />
+      <Suspense>
+        <DisputeCases order={order} payment={payment} />
+      </Suspense>
       {payment?.refunds.some(({ status, pendingReason }) => status === 'failed' || pendingReason) && (
         <Notice color="yellow" title="A refund is open" role="status" mb="lg">
           The customer is owed money. See under Payment what to do.
@@ -175,7 +180,9 @@ const OpenDispute = ({ order, dispute }: { readonly order: OrderResponse; readon
           : `Answer it at the payment gateway${dueBy ? ` by ${dateAndTime(dueBy)}` : ''}.`}{' '}
         {refundable ? 'It is an inquiry: a full refund settles it.' : 'Refunds wait until it ends.'}
       </Text>
-      <RecordOutcome order={order} dispute={dispute} />
+      <Suspense>
+        <RecordOutcome order={order} dispute={dispute} />
+      </Suspense>
     </>
   );
 };
