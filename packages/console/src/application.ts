@@ -30,9 +30,9 @@ export interface Application {
   /** The subject that a short name stands for. */
   subjectOf(name: string): Promise<string | undefined>;
   /** The subjects of these events, as far as this database can look them up by id. */
-  subjectsOf(database: ServiceDatabase, eventIds: readonly string[]): Promise<readonly { id: string; subject: string }[]>;
+  subjectsOf?(database: ServiceDatabase, eventIds: readonly string[]): Promise<readonly { id: string; subject: string }[]>;
   /** Actions of operators that a service records outside the audit log's table, newest first. */
-  actionsOf(database: ServiceDatabase, limit: number, after: Cursor | undefined): Promise<readonly AuditRow[]>;
+  actionsOf?(database: ServiceDatabase, limit: number, after: Cursor | undefined): Promise<readonly AuditRow[]>;
   /** The order that these events are about. */
   orderIn(events: readonly KnownEvent[]): object | null;
   /** Services that receive a type, also if they have not recorded their consumers. */
@@ -57,8 +57,6 @@ export interface Application {
 /** Services of which nothing else is known. No name and no type is special. */
 export const anyApplication: Application = {
   subjectOf: () => Promise.resolve(undefined),
-  subjectsOf: () => Promise.resolve([]),
-  actionsOf: () => Promise.resolve([]),
   orderIn: () => null,
   recipientsOf: () => [],
   isInternal: () => false,

@@ -61,7 +61,7 @@ export const systemRoutes = (
       const after = parseCursor(cursor, uuidRegex);
       const { results, unavailable } = await readAll(databasesOf(databases, service), async (database) => [
         ...(await readAudit(database, limit + 1, after)),
-        ...(await application.actionsOf(database, limit + 1, after)),
+        ...((await application.actionsOf?.(database, limit + 1, after)) ?? []),
       ]);
       const entries = results.flat().toSorted((a, b) => b.at.getTime() - a.at.getTime() || (a.id < b.id ? 1 : -1));
       const page = pageOf(entries, limit, ({ at, id }) => ({ time: at, key: id }));
@@ -83,7 +83,7 @@ export const systemRoutes = (
 /** The table has no column for the subject of an event. An entry stays without one while the database that knows it is down. */
 const addSubjects = async (entries: readonly AuditRow[], databases: readonly ServiceDatabase[], application: Application) => {
   const eventIds = entries.flatMap(({ eventId }) => eventId ?? []);
-  const { results } = await readAll(databases, (database) => application.subjectsOf(database, eventIds));
+  const { results } = await readAll(databases, async (database) => (await application.subjectsOf?.(database, eventIds)) ?? []);
   const events = results.flat();
   return entries.map((entry) => ({ subject: events.find(({ id }) => id === entry.eventId)?.subject, ...entry }));
 };

@@ -3,7 +3,7 @@ import type { Application, ServiceDatabase } from '@ordermill/console/internal';
 import { archiveService, serviceNames } from '@ordermill/contracts/internal';
 
 /** The archive keeps each of its replays with the admin who started it, so the audit log lists these rows. */
-export const readArchiveReplays: Application['actionsOf'] = async (database, limit, after) => {
+export const readArchiveReplays: NonNullable<Application['actionsOf']> = async (database, limit, after) => {
   if (database.service !== archiveService) return [];
   return database.queryOptional({
     text: `select id, $1::text as service, created_at as at, actor, 'replay' as action, '' as "letterId", null as "eventId",
