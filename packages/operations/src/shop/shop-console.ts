@@ -60,6 +60,7 @@ const userRoutes = (sources: Sources, orderUrl: string | undefined, expectWritab
       exportUser: async ({ params, ctx }) => {
         ctx.body = await exportUser(params.userId, sources.databases);
         ctx.type = 'json';
+        ctx.res.setMaxListeners(0); // Koa's pipeline adds several listeners, besides the ones for logs and metrics
       },
       checkErasure: ({ params }) => checkErasure(params.userId, sources, orderUrl),
       eraseUser: ({ params, user }) => eraseUser(params.userId, user.userId, sources, orderUrl),
