@@ -14,8 +14,8 @@ const defaultLimits = {
 /** A body up to this size never waits, and does not count. */
 const smallBytes = 32 * 1024;
 
-/** Reduces a reservation to `bytes`. Call it with 0 when the request has ended. */
-export type Shrink = (bytes: number) => void;
+/** Reduces a reservation to `bytes`, and returns what it still holds. Call it with 0 when the request has ended. */
+type Shrink = (bytes: number) => number;
 
 export class BodyBudget {
   private totalBytes = 0;
@@ -27,7 +27,7 @@ export class BodyBudget {
 
   /** Resolves when there is room for the body. Rejects with `rate_limited` if that takes too long. */
   async reserve(user: string, bytes: number): Promise<Shrink> {
-    if (bytes <= smallBytes) return () => undefined;
+    if (bytes <= smallBytes) return () => 0;
     if (!this.take(user, bytes)) await this.waitForRoom(user, bytes);
     let held = bytes;
     return (smaller) => {
@@ -35,6 +35,7 @@ export class BodyBudget {
       this.add(user, kept - held);
       held = kept;
       for (const startIfRoom of this.waiting) startIfRoom();
+      return held;
     };
   }
 

@@ -6,7 +6,7 @@ import { isNestedTooDeep, maxNesting } from '@ordermill/eventing/internal';
 import { DomainError } from '@ordermill/kernel';
 import type { Middleware } from 'koa';
 import type { PrincipalState } from './authentication.js';
-import { BodyBudget, type Shrink } from './body-budget.js';
+import { BodyBudget } from './body-budget.js';
 import type { RequestState } from './log.js';
 import { HttpProblem } from './errors.js';
 
@@ -21,12 +21,17 @@ export const readBody: Middleware<RequestState & Partial<Pick<PrincipalState, 'p
   }
   if (!ctx.is('json', '+json')) throw new HttpProblem(415, 'unsupported_media_type', 'Content-Type must be application/json.');
 
-  const shrink = await budget.reserve(ctx.state.principal?.userId ?? ctx.ip, maxSizeOf(ctx.req)).catch(async (error: unknown) => {
+  const user = ctx.state.principal?.userId ?? ctx.ip;
+  let shrink = await budget.reserve(user, maxSizeOf(ctx.req)).catch(async (error: unknown) => {
     await discardRest(ctx.req);
     throw error;
   });
+  // A slow upload makes room for others before they are refused, and waits again when it is complete.
+  const giveWay = setTimeout(shrink, slowUploadMs, 0);
   try {
-    ctx.request.body = await readObject(ctx, shrink);
+    const bytes = await readBytes(ctx).finally(() => clearTimeout(giveWay));
+    if (shrink(bytes.length) === 0) shrink = await budget.reserve(user, Math.min(bytes.length, maxBodyBytes));
+    ctx.request.body = parseObject(bytes);
     parsedRequests.add(ctx.req);
     await next();
   } finally {
@@ -36,6 +41,7 @@ export const readBody: Middleware<RequestState & Partial<Pick<PrincipalState, 'p
 
 const budget = new BodyBudget();
 const maxBodyBytes = 1024 * 1024;
+const slowUploadMs = 5_000;
 
 /** The size of a chunked or compressed body is known only when it has been read. A body that is too large is refused unread. */
 const maxSizeOf = ({ headers }: IncomingMessage): number => {
@@ -63,7 +69,9 @@ export const readBytes = async (ctx: Context): Promise<Buffer> => {
   if (ctx.req.readableEnded) return bodyReadBefore(ctx);
   delete ctx.request.body; // a parser of the host application sets {} for types that it does not read
   try {
-    await parser(ctx, () => Promise.resolve());
+    // The parser would wait for ever if the client of a compressed body disconnects.
+    const parsing = parser(ctx, () => Promise.resolve());
+    await Promise.race([parsing, finished(ctx.req).then(() => parsing)]);
     if (typeof ctx.request.body === 'string') return Buffer.from(ctx.request.body, 'latin1');
     throw new TypeError('The parser does not read a body without a Content-Type');
   } catch (error) {
@@ -85,17 +93,15 @@ const bodyReadBefore = ({ req, request }: Context): Buffer => {
 
 /** Drops the parser's message, because it quotes the body, which may contain a card number. */
 const problemOfParser = (error: unknown): Error => {
-  const { type, status } = error as { readonly type?: unknown; readonly status?: unknown };
+  const { code, status } = error as { readonly code?: unknown; readonly status?: unknown };
   if (status === 413) return new HttpProblem(413, 'body_too_large', 'The body is larger than 1 MiB.');
   if (status === 415)
     return new HttpProblem(415, 'unsupported_encoding', 'Content-Encoding must be gzip, deflate, br or absent.');
-  if (type === 'request.aborted') return new HttpProblem(400, 'request_aborted', 'The request ended before its body.');
+  if (String(code).startsWith('ECONN')) return new HttpProblem(400, 'request_aborted', 'The request ended before its body.');
   return invalidJson();
 };
 
-const readObject = async (ctx: Context, shrink: Shrink): Promise<object> => {
-  const bytes = await readBytes(ctx);
-  shrink(bytes.length);
+const parseObject = (bytes: Uint8Array): object => {
   const body = parseJson(bytes);
   if (typeof body !== 'object' || body === null || Array.isArray(body))
     throw invalidBody('invalid_request', 'must be a JSON object');

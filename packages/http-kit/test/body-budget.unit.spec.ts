@@ -1,5 +1,9 @@
+import { EventEmitter, once } from 'node:events';
+import { request } from 'node:http';
 import { gzipSync } from 'node:zlib';
 import { expect } from 'chai';
+import { type SinonFakeTimers, useFakeTimers } from 'sinon';
+import type { AppMiddleware } from '../src/app.js';
 import { BodyBudget } from '../src/body-budget.js';
 import { serve } from './support/serve.js';
 
@@ -56,4 +60,47 @@ describe('The limit for large bodies', () => {
       expect(responses.map(({ status }) => status)).to.deep.equal(Array.from({ length: 12 }, () => 500));
       expect(maxRunning).to.equal(4);
     });
+
+  /** Fills the user's share with four compressed uploads that stop after their first bytes. */
+  const beginUploads = async () => {
+    const entered = new EventEmitter();
+    let count = 0;
+    const counting: AppMiddleware = (_ctx, next) => {
+      count += 1;
+      if (count === 4) setImmediate(() => entered.emit('all'));
+      return next();
+    };
+    const { url, post } = await serve((router) => router.post('/', (ctx) => (ctx.status = 204)), undefined, undefined, [
+      counting,
+    ]);
+    const headers = { 'Content-Type': 'application/json', 'Content-Encoding': 'gzip', Authorization: 'Bearer secret' };
+    const uploads = Array.from({ length: 4 }, () => request(url, { method: 'POST', headers }).on('error', () => undefined));
+    for (const upload of uploads) upload.write(requests.compressed.body.subarray(0, 20));
+    await once(entered, 'all');
+    return { uploads, post };
+  };
+
+  describe('with a stopped clock', () => {
+    let clock: SinonFakeTimers;
+    beforeEach(() => {
+      clock = useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'], shouldClearNativeTimers: true });
+    });
+    afterEach(() => clock.restore());
+
+    it('gets back the bytes of compressed bodies whose client has disconnected', async () => {
+      const { uploads, post } = await beginUploads();
+      for (const upload of uploads) upload.destroy();
+      expect((await post('/', large)).status).to.equal(204);
+    });
+
+    it('lets other requests pass slow uploads, which still succeed', async () => {
+      const { uploads, post } = await beginUploads();
+      clock.tick(5_000);
+      expect((await post('/', large)).status).to.equal(204);
+      for (const upload of uploads) {
+        upload.end(requests.compressed.body.subarray(20));
+        expect(await new Promise((resolve) => upload.once('response', resolve))).to.include({ statusCode: 204 });
+      }
+    });
+  });
 });
