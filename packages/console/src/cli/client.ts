@@ -157,21 +157,31 @@ export class Client {
   }
 
   private async request(method: Operation['method'], path: string, body: unknown): Promise<string> {
-    const timeout = AbortSignal.timeout(this.interrupted.aborted ? milliseconds.answerAfterInterrupt : milliseconds.answer);
+    // The limit is on silence, because a large export can take longer.
+    const ms = this.interrupted.aborted ? milliseconds.answerAfterInterrupt : milliseconds.answer;
+    const silence = new AbortController();
+    const timer = setTimeout(() => silence.abort(new Error(`nothing arrived for ${ms / 1_000} s`)), ms);
+    let text = '';
     try {
       const response = await fetch(new URL(path, this.url), {
         method: method.toUpperCase(),
         headers: { authorization: `Bearer ${this.token}`, ...(body === undefined ? {} : { 'content-type': 'application/json' }) },
         ...(body === undefined ? {} : { body: JSON.stringify(body) }),
-        signal: method === 'get' ? AbortSignal.any([timeout, this.interrupted]) : timeout,
+        signal: method === 'get' ? AbortSignal.any([silence.signal, this.interrupted]) : silence.signal,
       });
-      const text = await response.text();
+      for await (const part of response.body?.pipeThrough(new TextDecoderStream()) ?? []) {
+        text += part;
+        timer.refresh();
+      }
       if (response.ok) return text;
       throw this.failureOf(response.status, text);
     } catch (error) {
       if (error instanceof CommandFailure) throw error;
       if (method === 'get') this.interrupted.throwIfAborted();
+      if (text !== '') throw new ApiFailure(`The answer from ${this.url} was cut off: ${reasonOf(error)}. Its log may say why.`);
       throw new ApiFailure(`No answer from ${this.url}: ${reasonOf(error)}. Set the address with --url or ORDERMILL_URL.`);
+    } finally {
+      clearTimeout(timer);
     }
   }
 

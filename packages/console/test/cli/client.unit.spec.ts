@@ -1,3 +1,6 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { expect } from 'chai';
 import { useFakeApi } from '../support/api.js';
 
@@ -55,5 +58,16 @@ describe('the connection to the API', () => {
     const { code, stderr } = await api.ordermill(['replays']);
     expect(code).to.equal(1);
     expect(stderr).to.match(/^ordermill: http.* sent an answer that this version of ordermill cannot read:\n✖ .* at data\n/s);
+  });
+
+  it('explains an answer that was cut off, and prints no part of it', async () => {
+    const server = createServer((_request, response) => {
+      response.write('{"data":[', () => setTimeout(() => response.destroy(), 200));
+    }).listen(0, '127.0.0.1');
+    await once(server, 'listening');
+    const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    const { code, stdout, stderr } = await api.ordermill(['replays', '--url', url]).finally(() => server.close());
+    expect([code, stdout]).to.deep.equal([1, '']);
+    expect(stderr).to.match(/^ordermill: The answer from http.* was cut off: /);
   });
 });
