@@ -1,4 +1,4 @@
-import type { HeldSubjectResponse } from '@ordermill/contracts/library';
+import type { HeldSubjectResponse, JourneyResponse } from '@ordermill/contracts/library';
 import { createEventing, PermanentError } from '@ordermill/eventing';
 import { fromPg } from '@ordermill/eventing/pg';
 import { createEmptyDatabase } from '@ordermill/testbed/eventing';
@@ -56,6 +56,36 @@ describe('The console for a service without RabbitMQ', () => {
       expect(handled.filter((text) => text.startsWith('default'))).to.have.members(['default a', 'default b']);
       expect(await ops.list('/dead-letters')).to.deep.equal([]);
       expect(await ops.list('/audit')).to.have.length(4);
+    } finally {
+      await Promise.all([ops.close(), eventing.stop()]);
+      await pool.end();
+    }
+  });
+
+  it('leaves large data out of a journey after a mebibyte, and finds all large dead letters', async () => {
+    const url = await createEmptyDatabase();
+    const pool = new pg.Pool({ connectionString: url });
+    const database = fromPg(pool);
+    const eventing = createEventing({ service: 'depot', database, broker: 'memory', onError: () => undefined });
+    eventing.on('stock.added', () => Promise.reject(new PermanentError('no')));
+    const ops = await openConsole({ databases: { depot: url }, broker: 'none' });
+    try {
+      await eventing.start();
+      const text = 'x'.repeat(600_000);
+      const events = [{ text }, { text }, { text }, { count: 1 }].map((data) => ({ type: 'stock.added', subject: 'a', data }));
+      await database.transaction((tx) => eventing.publish(tx, events));
+      await eventing.idle();
+      // The archive of a shop accepts data that is not an object.
+      await pool.query(`update eventing.event_log set data = data -> 'text' where position = 1`);
+      const journey = (await ops.call('GET', '/journeys/a')).body as unknown as JourneyResponse;
+      expect(journey.events.map(({ data, dataOmitted }) => dataOmitted ?? Object.keys(data))).to.deep.equal([
+        ['value'],
+        ['text'],
+        true,
+        ['count'],
+      ]);
+      expect(journey.events[2]?.data).to.deep.equal({});
+      expect(journey.deadLetters).to.have.length(4);
     } finally {
       await Promise.all([ops.close(), eventing.stop()]);
       await pool.end();

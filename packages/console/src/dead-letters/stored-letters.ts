@@ -1,4 +1,4 @@
-import { moveLettersToJobs, type Queryable, retryHeldEvent, senderHeaders } from '@ordermill/eventing/internal';
+import { firstMebibyte, moveLettersToJobs, type Queryable, retryHeldEvent, senderHeaders } from '@ordermill/eventing/internal';
 import { DomainError } from '@ordermill/kernel';
 import { findHoldingLetters } from '../consumers/held-events.js';
 import type { ServiceDatabase } from '../database/service-database.js';
@@ -16,6 +16,7 @@ import {
 type Row = Omit<DeadLetter, 'service' | 'routingKey' | 'headers'> & {
   readonly position: string;
   readonly envelope: string | null;
+  readonly found: number;
 };
 
 const pageSize = 500;
@@ -43,12 +44,12 @@ export abstract class StoredDeadLetters<Database extends Queryable = Queryable> 
       // A letter can be handled and leave `sent` while the query runs, and the query may still return its row.
       const sentBefore = new Set(this.sent.keys());
       const rows = await readPage(this.databaseOf(serviceOf(service)), service, after);
-      for (const { position, envelope, ...row } of rows) {
+      for (const { position, envelope, found: _found, ...row } of rows) {
         const letter = { ...row, ...originOf(envelope), service, id: `${service}.${row.id}` };
         if (!sentBefore.has(letter.id) && !this.sent.has(letter.id)) visit(letter);
         after = position;
       }
-      if (rows.length < pageSize) return;
+      if (rows.length < pageSize && rows.length === (rows[0]?.found ?? 0)) return;
     }
   }
 
@@ -105,12 +106,13 @@ const expectRunning = async (database: ServiceDatabase, consumer: string): Promi
   throw new DomainError('conflict', 'consumer_not_running', message);
 };
 
+const nextLetters = `select *, id as place from eventing.dead_letters where service = $1 and id > $2::text::bigint order by id limit ${pageSize}`;
+
 const readPage = (database: Queryable, consumer: string, after: string): Promise<readonly Row[]> =>
   database.query<Row>({
     text: `select id::text as position, letter_id::text as id, body, type, subject, event_id as "eventId", reason, error, stack, tries,
-             first_failed_at as "firstFailedAt", parked_at as "failedAt", envelope
-           from eventing.dead_letters where service = $1 and dead_letters.id > $2::text::bigint
-           order by dead_letters.id limit ${pageSize}`,
+             first_failed_at as "firstFailedAt", parked_at as "failedAt", envelope, found
+           from ${firstMebibyte(nextLetters, 'place', 'octet_length(body)')}`,
     values: [consumer, after],
   });
 

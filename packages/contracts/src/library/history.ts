@@ -51,5 +51,6 @@ export const toHistoryEntry = ({ id, type, source, time, sequence, actor, causat
   version: Math.min(Number(sequence), Number.MAX_SAFE_INTEGER),
   actor: actor ?? null,
   causationId: causationid ?? null,
-  data: { ...Object(data) } as HistoryEntry['data'],
+  // Spreading a text would make a field of each character.
+  data: typeof data === 'string' ? { value: data } : ({ ...Object(data) } as HistoryEntry['data']),
 });

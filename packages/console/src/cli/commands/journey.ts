@@ -58,7 +58,7 @@ const journeyLines = (journey: JourneyResponse, withData: boolean): readonly str
     titleOf(journey),
     '',
     head,
-    ...lines.flatMap((line, index) => (withData ? [line, ...indentedJson(events[index]?.data)] : [line])),
+    ...lines.flatMap((line, index) => (withData ? [line, ...dataLines(events[index])] : [line])),
     ...section('Fired timers', fired.length, tableOf(['FIRED', 'CONSUMER', 'TYPE', 'KEY'], fired)),
     ...section('Timers', timers.length, timerTable(timers)),
     ...section('Waiting retries', retries.length, retryTable(retries)),
@@ -82,8 +82,8 @@ const deliveryText = ({ service, status, running, lost, latencyMs, tries }: Deli
   return `${service} ${status === 'dead' ? 'dead letter' : status}${attempts}`;
 };
 
-const indentedJson = (value: unknown): readonly string[] =>
-  JSON.stringify(value, undefined, 2)
+const dataLines = (event: JourneyResponse['events'][number] | undefined): readonly string[] =>
+  (event?.dataOmitted ? 'The data is left out, because the journey is too large.' : JSON.stringify(event?.data, undefined, 2))
     .split('\n')
     .map((line) => `    ${line}`);
 

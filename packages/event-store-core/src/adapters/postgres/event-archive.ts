@@ -32,9 +32,8 @@ export class PostgresEventArchive implements EventArchive {
   constructor(private readonly unitOfWork: PostgresUnitOfWork) {}
 
   async page(query: EventListQuery): Promise<EventPage> {
-    const { limit } = query;
     const rows = await this.read(...selectPage(query));
-    const data = rows.slice(0, limit).map(toArchived);
+    const data = rows.slice(0, query.limit).map(toArchived);
     const hasMore = (rows[0]?.found ?? 0) > data.length;
     return { data, nextAfter: hasMore ? (data.at(-1)?.position ?? null) : null };
   }
