@@ -55,5 +55,6 @@ describe('The Customer panel of an order', () => {
     await page.getByText('The customer is erased.').waitFor();
     await expect(page.getByText(customer.name)).toHaveCount(0);
     await expect(panel.getByText(/Export data|Erase customer|Correct customer/)).toHaveCount(0);
+    await expect(page.getByLabel('New note')).toHaveCount(0);
   });
 });

@@ -67,16 +67,14 @@ export const chooseActions = (situation: Situation): ActionChoice => {
 
 const findPossibleActions = ({ order, payment, sendsParcels }: Situation): Readonly<Record<Action, boolean>> => {
   const isCancelled = order.status === 'cancelled';
-  const hasLeftWhole = hasLeft(order) && !isInParcels(order);
-  // An erased order takes no tracking data, and its customer gets no new order.
-  const hasCustomer = !isErased(order.userId);
+  const hasLeftWhole = canFollowUp(order) && !isInParcels(order);
   const isUnpaid = payment !== undefined && isRecordable(payment);
   return {
     send: isReadyToSend(order) && (sendsParcels || !isPartlySent(order)),
     printSlip: isReadyToSend(order),
     deliver: order.status === 'sent' && !isPartlySent(order),
-    editTracking: hasLeftWhole && hasCustomer,
-    sendAgain: hasLeftWhole && hasCustomer,
+    editTracking: hasLeftWhole,
+    sendAgain: hasLeftWhole,
     // An open dispute holds the order until it ends.
     release: order.holdReason === 'admin' || order.holdReason === 'dispute_lost',
     hold: isOpen(order) && !order.holdReason,
@@ -104,7 +102,9 @@ export const isOpen = (order: OrderResponse): boolean => order.status === 'creat
 
 export const isReadyToSend = (order: OrderResponse): boolean => isPaidAndOpen(order) && !order.onHold;
 
-export const hasLeft = ({ status }: OrderResponse): boolean => status === 'sent' || status === 'delivered';
+/** Whether a parcel has left that can be tracked or sent again. An erased order takes no tracking data, and its customer no new order. */
+export const canFollowUp = ({ status, userId }: OrderResponse): boolean =>
+  (status === 'sent' || status === 'delivered') && !isErased(userId);
 
 export const firstOpenReturn = ({ returns }: OrderResponse): ReturnResponse | undefined =>
   returns?.find(({ status }) => status === 'open');

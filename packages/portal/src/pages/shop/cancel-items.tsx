@@ -23,7 +23,7 @@ export const CancelItems = ({ opener, ...current }: PaidOrder & OpenerProps): Re
       opener={opener}
       title={`Cancel items of ${orderName(order)}`}
       size="lg"
-      fields={isWhole ? [noteField] : [refund.field, noteField]}
+      fields={isWhole ? [noteField(order)] : [refund.field, noteField(order)]}
       act={isWhole ? 'Cancel the whole order' : 'Cancel items'}
       leave="Keep items"
       isHarmful

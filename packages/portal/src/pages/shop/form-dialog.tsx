@@ -14,6 +14,7 @@ import { Confirm, Dialog, type OpenerProps } from '../../components/dialog.js';
 import { toast } from '../../components/toasts.js';
 import { oneLine } from '../../format/address.js';
 import { type Choice, withValue } from '../../format/countries.js';
+import { isErased } from '../../format/words.js';
 
 export interface Field<Name extends string> {
   /** As in the body of the request, so that the server's errors show at the field. */
@@ -55,12 +56,14 @@ export const referenceField: Field<'reference'> = {
   check: required,
 };
 
-export const noteField: Field<'note'> = {
+/** An erased order takes no free text. */
+export const noteField = ({ userId }: { readonly userId: string }): Field<'note'> => ({
   name: 'note',
   label: 'Note',
   description: 'Optional. Only admins see it.',
   kind: 'note',
-};
+  isOffered: !isErased(userId),
+});
 
 /** The part of a body with a note, if one was written. */
 export const withNote = (note: string): { readonly note?: string } => (note.trim() === '' ? {} : { note });

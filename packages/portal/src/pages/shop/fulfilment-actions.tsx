@@ -11,7 +11,7 @@ import { countOf, piecesLeft } from '../../format/pieces.js';
 import { awaitsOnlyApprovals, isPartlySent, orderName } from '../../format/words.js';
 import { Notice } from '../ops/parts.js';
 import type { OrderProps } from '../order-view.js';
-import { hasLeft, isReadyToSend } from './action-choice.js';
+import { canFollowUp, isReadyToSend } from './action-choice.js';
 import { type Field, FormDialog, noteField, useAsOpened, withNote } from './form-dialog.js';
 import { PiecesField, usePieces } from './pieces-field.js';
 import { hasOtherRefund, isNothingPaid } from './refund-suggestion.js';
@@ -44,7 +44,7 @@ export const HoldOrder = ({ order, opener }: ActionProps): ReactNode => (
   <FormDialog
     opener={opener}
     title="Hold this order?"
-    fields={[noteField]}
+    fields={[noteField(order)]}
     act="Hold order"
     failed="The order is not on hold"
     action={useHoldOrder(order.id)}
@@ -59,7 +59,7 @@ export const ReleaseOrder = ({ order, opener }: ActionProps): ReactNode => (
   <FormDialog
     opener={opener}
     title="Release this order?"
-    fields={[noteField]}
+    fields={[noteField(order)]}
     act="Release order"
     failed="The order is still on hold"
     action={useReleaseOrder(order.id)}
@@ -76,7 +76,7 @@ export const SkipApprovals = ({ order, opener }: ActionProps): ReactNode => (
   <FormDialog
     opener={opener}
     title="Release this order without its approvals?"
-    fields={[noteField]}
+    fields={[noteField(order)]}
     act="Skip approvals"
     isHarmful
     failed="The order is still on hold"
@@ -180,7 +180,7 @@ export const CorrectTracking = (current: OrderProps & { readonly parcel: ParcelR
   return (
     <FormDialog
       label={`Edit tracking of parcel ${parcel.number}…`}
-      isOffered={hasLeft(current.order)}
+      isOffered={canFollowUp(current.order)}
       button={{ size: 'xs' }}
       title={`Parcel ${parcel.number} of ${orderName(order)}`}
       fields={shipmentFields(parcel)}

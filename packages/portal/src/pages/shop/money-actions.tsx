@@ -136,7 +136,7 @@ export const RefundOrder = ({ order, payment, opener }: PaymentProps): ReactNode
           value: isRepaid ? '' : refundable,
           check: (text) => priceProblem(text, currency),
         },
-        noteField,
+        noteField(order),
       ]}
       act={act}
       failed="Nothing was refunded"

@@ -8,6 +8,7 @@ import { NoAnswer } from '../../components/dialog.js';
 import { Panel } from '../../components/page.js';
 import { dateAndTime } from '../../format/dates.js';
 import { isNote } from '../../format/events.js';
+import { isErased } from '../../format/words.js';
 import type { OrderProps } from '../order-view.js';
 
 /** What admins have noted about an order and its refunds. */
@@ -20,6 +21,8 @@ export const NotesPanel = ({ order }: OrderProps): ReactNode => {
     event?.preventDefault();
     adding.mutate({ text }, { onSuccess: () => setText('') });
   };
+  // An erasure removes the text of all notes, and the order takes no new ones.
+  if (isErased(order.userId)) return null;
   return (
     <Panel title="Notes">
       <Stack gap="sm">

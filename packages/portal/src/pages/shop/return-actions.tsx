@@ -2,7 +2,7 @@ import type { ReturnResponse } from '@ordermill/contracts';
 import type { ReactNode } from 'react';
 import { useCancelReturn, useOpenReturn, useReceiveReturn } from '../../api/fulfilment.js';
 import type { OpenerProps } from '../../components/dialog.js';
-import { orderName } from '../../format/words.js';
+import { isErased, orderName } from '../../format/words.js';
 import type { OrderProps } from '../order-view.js';
 import type { PaidOrder } from '../payment-actions.js';
 import { piecesToReturn } from './changeable-pieces.js';
@@ -13,12 +13,13 @@ import { piecesRefund } from './pieces-refund.js';
 export const OpenReturn = ({ order: current, opener }: OrderProps & OpenerProps): ReactNode => {
   const [order, onOpen] = useAsOpened(current);
   const pieces = usePieces(piecesToReturn(order), 'none');
+  const isOffered = !isErased(order.userId);
   return (
     <FormDialog
       opener={opener}
       title={`Open a return for ${orderName(order)}`}
       size="lg"
-      fields={[{ name: 'reason', label: 'Reason', description: 'Optional. The customer can read it.' }]}
+      fields={[{ name: 'reason', label: 'Reason', description: 'Optional. The customer can read it.', isOffered }]}
       act="Open return"
       failed="The return was not opened"
       isPossible={() => pieces.isValid}
@@ -56,7 +57,7 @@ export const ReceiveReturn = ({
       button={{ size: 'xs' }}
       title={`Receive return ${number} of ${orderName(order)}`}
       size="lg"
-      fields={[refund.field, noteField]}
+      fields={[refund.field, noteField(order)]}
       act="Receive return"
       failed="The return was not received"
       isPossible={() => pieces.isValid}
@@ -82,7 +83,7 @@ export const CancelReturn = ({ order, announced: { number, status } }: Omit<Retu
     isOffered={status === 'open'}
     button={{ size: 'xs' }}
     title={`Cancel return ${number}?`}
-    fields={[noteField]}
+    fields={[noteField(order)]}
     act="Cancel return"
     leave="Keep return"
     failed="The return was not cancelled"

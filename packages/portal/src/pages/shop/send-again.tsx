@@ -8,7 +8,7 @@ import { shopOrdersQuery } from '../../api/shop.js';
 import { orderBadge } from '../../format/words.js';
 import { Notice } from '../ops/parts.js';
 import type { OrderProps } from '../order-view.js';
-import { hasLeft } from './action-choice.js';
+import { canFollowUp } from './action-choice.js';
 import { OrderLink } from './order-link.js';
 import { replacedOrderId, replacementLink } from './replacements.js';
 
@@ -17,7 +17,7 @@ export const replacementFormOf = (order: OrderResponse, parcel?: ParcelResponse)
   withQuery('/shop/orders/new', { replaces: order.id, parcel: parcel?.number.toString() });
 
 export const SendAgain = ({ order, parcel }: OrderProps & { readonly parcel: ParcelResponse }): ReactNode =>
-  hasLeft(order) && (
+  canFollowUp(order) && (
     <Button component={Link} to={replacementFormOf(order, parcel)} variant="default" size="xs">
       Send parcel {parcel.number} again…
     </Button>

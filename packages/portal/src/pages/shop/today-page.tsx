@@ -63,7 +63,7 @@ export const TodayPage = (): ReactNode => {
 /** An order can be stuck, for example in a dead letter, while every count on this page is 0. */
 const SystemNotice = (): ReactNode => {
   const { data, error } = useQuery({ ...statusQuery, refetchInterval: 30_000 });
-  const titles = describeProblems(data?.problems ?? [], true).map(({ title }) => title);
+  const titles = describeProblems(data?.problems ?? [], true, data?.outages).map(({ title }) => title);
   if (error) titles.push('Its state could not be checked');
   if (titles.length === 0) return null;
   return (

@@ -1,7 +1,7 @@
 import { Box, Group, Paper, Stack, Table, Text } from '@mantine/core';
 import type { CustomerVoucher } from '@ordermill/contracts';
 import { useQuery } from '@tanstack/react-query';
-import { type ReactNode, useRef } from 'react';
+import type { ReactNode } from 'react';
 import { withQuery } from '../../api/request.js';
 import { allVouchersQuery } from '../../api/shop.js';
 import { Message } from '../../components/message.js';
@@ -33,18 +33,13 @@ export const VouchersPage = (): ReactNode => {
   const customerSearch = useCustomerSearch(search ?? '');
   // The voucher service cannot search by name or email, so an empty list counts only if the text is a customer's id or matches no customer.
   const canSayNoMatch = !search || customerSearch.customers?.length === 0 || customerSearch.customers?.[0]?.userId === search;
-  const filters = useRef<HTMLDivElement>(null);
-  // The URL has a new search only a moment after the admin has left the field, so this reads the field itself.
-  const suggestCustomer = (): string => {
-    const typed = filters.current?.querySelector('input')?.value ?? '';
-    return readVoucherCode(typed) ? '' : typed;
-  };
+  const suggestCustomer = (): string => (!search || readVoucherCode(search) ? '' : search);
   const List = useIsNarrow() ? VoucherList : VoucherTable;
   return (
     <>
       <PageHeader title="Vouchers" actions={<GrantVoucherToAnyone suggestCustomer={suggestCustomer} />} />
       <VoucherTotals />
-      <Group ref={filters} component="search" align="flex-end" gap="sm" my="md">
+      <Group component="search" align="flex-end" gap="sm" my="md">
         <SearchField
           label="Search"
           placeholder="Code or customer"
