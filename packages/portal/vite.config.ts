@@ -14,6 +14,7 @@ export default defineConfig({
     emptyOutDir: true,
     manifest: true,
     assetsInlineLimit: 0,
+    modulePreload: { polyfill: false },
     reportCompressedSize: false,
     chunkSizeWarningLimit: 800,
     rolldownOptions: {
@@ -23,9 +24,9 @@ export default defineConfig({
         codeSplitting: {
           groups: [
             { name: 'base', tags: ['$initial'] },
-            // Other pages use it too, and would otherwise load the whole next group.
-            { name: 'copy-button', test: /copy-button\.tsx$/ },
-            { name: 'order', test: /pages[\\/]order-(view|details|payment)\.tsx$/ },
+            // Other pages use these too, and would otherwise load the whole next group.
+            { name: 'shared', test: /(copy-button\.tsx|api[\\/]payments\.ts)$/ },
+            { name: 'order', test: /pages[\\/](order-(view|details|payment)|cancel-order)\.tsx$/ },
           ],
         },
       },
