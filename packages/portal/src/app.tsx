@@ -95,8 +95,9 @@ class ErrorBoundary extends Component<{ readonly children: ReactNode }, { readon
 const onSuccess = (): void => reportConnection({ isReachable: true });
 
 const onError = (error: Error): void => {
-  reportConnection({ isReachable: !((isUnknown(error) ? error.cause : error) instanceof NetworkError) });
-  if (isSessionEnded(error)) endSession(queryClient);
+  const cause = isUnknown(error) ? error.cause : error;
+  reportConnection({ isReachable: !(cause instanceof NetworkError) });
+  if (isSessionEnded(cause)) endSession(queryClient);
 };
 
 const queryClient: QueryClient = new QueryClient({

@@ -1,6 +1,8 @@
 import type { Problem } from '@ordermill/contracts';
 import { queryOptions, useMutation, type UseMutationOptions } from '@tanstack/react-query';
-import { useState } from 'react';
+import { useEffect, useState } from 'react';
+import { useLeaveQuestion } from '../components/leave-question.js';
+import { toast } from '../components/toasts.js';
 
 /** The server refused the request. */
 export class ApiProblem extends Error {
@@ -48,6 +50,10 @@ const transient = new Set([408, 425, 429]);
 export const isTransient = (error: unknown): error is Error =>
   error instanceof NetworkError || (error instanceof ApiProblem && (error.status >= 500 || transient.has(error.status)));
 
+/** Whether a repetition may have been refused before the service looked at it, so that it says nothing about the first request. */
+export const isTurnedAway = (error: unknown): error is Error =>
+  isTransient(error) || (error instanceof ApiProblem && (error.status === 401 || error.status === 403));
+
 export const isNotFound = (error: unknown): error is ApiProblem => error instanceof ApiProblem && error.status === 404;
 
 export const isSessionEnded = (error: unknown): boolean => error instanceof ApiProblem && error.status === 401;
@@ -81,11 +87,17 @@ export const request = async <Body>(path: string, options: RequestOptions = {}):
 
 const unreachable = 'Ordermill cannot be reached. Check your connection.';
 
-const refusedBeforeActing = new Set(['starting', 'concurrent_update', 'identity_provider_unavailable']);
+const definiteFailures = new Set(['internal_error', 'starting', 'identity_provider_unavailable']);
 
-/** A status above 500 says that the answer was lost further on: between a proxy, a service, its database or a payment gateway. */
+/**
+ * Other server errors may hide an answer that was lost further on. A failed check of the order policy or the sign-in changes nothing, but
+ * it has the same code as a service that broke off, so only its text tells.
+ */
 const mayHaveActed = (error: Error): boolean =>
-  !(error instanceof ApiProblem) || (error.status > 500 && !refusedBeforeActing.has(error.code));
+  !(error instanceof ApiProblem) ||
+  (error.status >= 500 &&
+    !definiteFailures.has(error.code) &&
+    !/^The (shop's rules|sign-in) could not be checked/.test(error.message));
 
 const headersOf = ({ body, idempotencyKey, ifVersion }: RequestOptions): Record<string, string> => ({
   Accept: 'application/json',
@@ -94,12 +106,12 @@ const headersOf = ({ body, idempotencyKey, ifVersion }: RequestOptions): Record<
   ...(ifVersion === undefined ? {} : { 'If-Match': `"${ifVersion}"` }),
 });
 
-const contentType = ({ headers }: Response): string => headers.get('Content-Type') ?? '';
-
+/** A proxy may answer with a page, or with JSON of its own. */
 const problemIn = async (response: Response): Promise<ApiProblem> => {
-  if (contentType(response).includes('json')) return new ApiProblem((await response.json()) as Problem);
-  const { status, statusText } = response;
-  return new ApiProblem({ type: 'about:blank', title: statusText || `Error ${status}`, status, detail: '', code: 'unknown' });
+  const { status, statusText, headers } = response;
+  const body = (headers.get('Content-Type')?.includes('json') ? await response.json() : {}) as Partial<Problem>;
+  const title = statusText || `Error ${status}`;
+  return new ApiProblem({ type: 'about:blank', title, detail: '', code: 'unknown', ...body, status });
 };
 
 /** A query that reads a path. */
@@ -112,7 +124,7 @@ export const withQuery = (path: string, parameters: Readonly<Record<string, stri
   return given.length === 0 ? path : `${path}?${new URLSearchParams(given).toString()}`;
 };
 
-type Send<Body, Answer> = (body: Body, idempotencyKey: string) => Promise<Answer>;
+type Send<Body, Answer> = (body: Body, idempotencyKey: string, isRepetition?: boolean) => Promise<Answer>;
 
 export const postTo =
   <Body, Answer>(path: string): Send<Body, Answer> =>
@@ -128,7 +140,11 @@ export const useAction = <Body, Answer>(
   options: Omit<UseMutationOptions<Answer, Error, Body>, 'mutationFn'>,
 ) => {
   const [action] = useState(() => new IdempotentAction<Answer>());
-  const mutation = useMutation({ ...options, mutationFn: (body: Body) => action.run((key) => send(body, key)) });
+  const mutationFn = (body: Body): Promise<Answer> => action.run((key) => send(body, key, !!action.unanswered));
+  const mutation = useMutation({ ...options, mutationFn });
+  useLeaveQuestion((isUnloading) => !!(action.unanswered ?? (isUnloading && action.running)) && `${notKnown} Leave anyway?`);
+  // The page can also go without a question, as when the session ends.
+  useEffect(() => () => action.unanswered && toast(`${notKnown} Check that before you repeat it.`), [action]);
   const reset = (): void => {
     // A reset in flight would hide the outcome too.
     if (!action.unanswered && !mutation.isPending) mutation.reset();
@@ -136,21 +152,28 @@ export const useAction = <Body, Answer>(
   return { ...mutation, error: action.unanswered?.error ?? mutation.error, reset };
 };
 
+const notKnown = 'Your last change got no answer, but it may have gone through.';
+
 type Attempt<Answer> = (idempotencyKey: string) => Promise<Answer>;
 
 /** While the outcome of a request is unknown, `run` repeats that request with its key, instead of sending a new one. */
 export class IdempotentAction<Answer> {
   unanswered: { readonly attempt: Attempt<Answer>; readonly key: string; readonly error: UnknownOutcome } | undefined;
+  running: Promise<Answer> | undefined;
 
-  async run(next: Attempt<Answer>): Promise<Answer> {
+  /** The second click of a double click can come before the button is disabled. It then shares the request of the first. */
+  run(next: Attempt<Answer>): Promise<Answer> {
+    return (this.running ??= this.send(next).finally(() => (this.running = undefined)));
+  }
+
+  private async send(next: Attempt<Answer>): Promise<Answer> {
     const { attempt, key } = this.unanswered ?? { attempt: next, key: crypto.getRandomValues(new Uint32Array(4)).join('-') };
     try {
       const answer = await attempt(key);
       this.unanswered = undefined;
       return answer;
     } catch (cause) {
-      // A repetition that is turned away, for example by a rate limit, says nothing about the first request.
-      const error = this.unanswered && isTransient(cause) ? new UnknownOutcome(cause) : cause;
+      const error = this.unanswered && isTurnedAway(cause) ? new UnknownOutcome(cause) : cause;
       this.unanswered = isUnknown(error) ? { attempt, key, error } : undefined;
       throw error;
     }

@@ -43,7 +43,8 @@ export const Dialog = ({ opened, onClose, title, size = 'md', children }: Dialog
           </Modal.Title>
           <Modal.CloseButton aria-label="Close" />
         </Modal.Header>
-        <Modal.Body>
+        {/* While the dialog fades out, the second click of a double click would act again. */}
+        <Modal.Body inert={!opened}>
           <Suspense fallback={<Skeleton height={240} />}>{children}</Suspense>
         </Modal.Body>
       </Modal.Content>

@@ -18,10 +18,10 @@ const show = (next: readonly Toast[]): void => {
 
 const dismiss = (id: number): void => show(toasts.filter((toast) => toast.id !== id));
 
-/** Shows a text for five seconds. */
+/** Shows a text for five seconds, in place of an equal one. */
 export const toast = (text: string): void => {
   const id = ++lastId;
-  show([...toasts, { id, text }]);
+  show([...toasts.filter((shown) => shown.text !== text), { id, text }]);
   setTimeout(() => dismiss(id), shownMs);
 };
 

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import sinon from 'sinon';
 import { ApiProblem, IdempotentAction, NetworkError, request, UnknownOutcome } from '../../src/api/request.js';
 
-const problemOf = (status: number, code = 'no') => ({ type: '', title: 'No', status, detail: '', code });
+const problemOf = (status: number, code = 'no', detail = '') => ({ type: '', title: 'No', status, detail, code });
 const problem = (status: number) => new ApiProblem(problemOf(status));
 
 describe('A request', () => {
@@ -15,15 +15,19 @@ describe('A request', () => {
   };
   const dropped = () => Promise.reject(new TypeError('Failed to fetch'));
   const cutOff = () => Promise.resolve(new Response('{"id":'));
-  const refused = (status: number, code?: string) => () => Promise.resolve(Response.json(problemOf(status, code), { status }));
+  const refused = (status: number, code?: string, detail?: string) => () =>
+    Promise.resolve(Response.json(problemOf(status, code, detail), { status }));
+  const byProxy = (status: number) => () => Promise.resolve(Response.json({ message: 'Timed out' }, { status }));
+  const brokeOff = refused(503, 'service_unavailable', 'The order service cannot be reached. Try again in a moment.');
+  const policyFailed = refused(503, 'service_unavailable', "The shop's rules could not be checked. Try again in a moment.");
 
   it('has an unknown outcome if it is a change whose answer is lost anywhere on the way', async () => {
-    for (const answer of [dropped, cutOff, refused(502), refused(503), refused(504)])
+    for (const answer of [dropped, cutOff, byProxy(500), byProxy(504), brokeOff, refused(503, 'store_unavailable')])
       expect(await errorOf('POST', answer)).to.be.instanceOf(UnknownOutcome);
   });
 
   it('has failed if the service has refused it, or if it only reads', async () => {
-    for (const answer of [refused(409), refused(429), refused(500), refused(503, 'starting')])
+    for (const answer of [refused(409), refused(429), refused(500, 'internal_error'), refused(503, 'starting'), policyFailed])
       expect(await errorOf('POST', answer)).to.be.instanceOf(ApiProblem);
     expect(await errorOf('GET', dropped)).to.be.instanceOf(NetworkError);
     expect(await errorOf('GET', refused(503))).to.be.instanceOf(ApiProblem);
@@ -60,7 +64,14 @@ describe('An idempotent action', () => {
   };
 
   it('repeats the first request with its key while the outcome is unknown', async () => {
-    expect(await sentFor(lost, lost, problem(429), 'done')).to.eql({ bodies: [0, 0, 0, 0], keys: 1 });
+    expect(await sentFor(lost, lost, problem(429), problem(401), 'done')).to.eql({ bodies: [0, 0, 0, 0, 0], keys: 1 });
+  });
+
+  it('sends nothing more while its request is under way', async () => {
+    const action = new IdempotentAction<string>();
+    const send = sinon.fake.resolves<[string], Promise<string>>('done');
+    expect(await Promise.all([action.run(send), action.run(send)])).to.eql(['done', 'done']);
+    expect(send.callCount).to.equal(1);
   });
 
   it('sends a new request with a new key after a definite answer', async () => {

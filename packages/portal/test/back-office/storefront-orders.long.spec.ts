@@ -92,6 +92,10 @@ describe('The portal of a shop with a storefront and a warehouse', () => {
     await page.getByLabel(`Choose ${orderName(chosen)}`).check();
     await press(page, 'Mark 1 as sent…');
     await press(page, 'Mark as sent');
+    await page.getByText('It is not known whether this').waitFor();
+    await page.route(`**/${chosen.id}/send`, (route) => route.fulfill({ status: 429, body: '' }), { times: 1 });
+    await press(page, 'Try again');
+    await page.getByText('Too Many Requests').waitFor();
     await press(page, 'Try again');
     await page.getByText('1 order is marked as sent.').waitFor();
 

@@ -12,7 +12,7 @@ describe('An action whose answer is lost', () => {
   const unknown = (page: Page) => page.getByRole('alert').filter({ hasText: 'It is not known whether this went through' });
 
   /** Checks that no input can be changed, tries again, and waits for the text that reports the success. */
-  const findOut = async (page: Page, success: string, form = page.getByRole('dialog')): Promise<void> => {
+  const findOut = async (page: Page, success: string | RegExp, form = page.getByRole('dialog')): Promise<void> => {
     await unknown(page).waitFor();
     await expect(form.getByRole('textbox')).toHaveCount(0);
     await unknown(page).getByRole('button', { name: 'Try again' }).click();
@@ -39,6 +39,8 @@ describe('An action whose answer is lost', () => {
     await unknown(page).waitFor();
     await press(page, 'Close');
     await page.getByRole('dialog').waitFor({ state: 'hidden' });
+    const leave = page.getByRole('link', { name: 'Vouchers' });
+    await Promise.all([page.waitForEvent('dialog').then((question) => question.dismiss()), leave.click()]);
     await press(page, 'New order');
     await findOut(page, 'was placed.');
 
@@ -69,7 +71,7 @@ describe('An action whose answer is lost', () => {
     await loseAnswers(page, `**/api/orders/${page.url().slice(-36)}`);
     await startAction(page, 'Cancel order…');
     await press(page, 'Cancel order');
-    await findOut(page, 'was cancelled.');
+    await findOut(page, /Order #\w+ was cancelled/);
 
     await openOrder(page, paid);
     await loseAnswers(page, '**/api/vouchers', { status: 503 });
@@ -95,5 +97,13 @@ describe('An action whose answer is lost', () => {
     await press(page, 'Refund');
     await findOut(page, 'The refund of €4.00');
     expect((await admin().call<PaymentResponse>(`/api/payments/${paid.id}`)).refunds).toHaveLength(1);
+
+    // The sign-in page takes the place of the dialog when the session ends.
+    await loseAnswers(page, '**/notes');
+    await panel(page, 'Notes').getByRole('textbox').fill('Called again');
+    await press(page, 'Add note');
+    await unknown(page).waitFor();
+    await page.context().clearCookies();
+    await page.getByText('may have gone through. Check that before you repeat it.').waitFor();
   });
 });

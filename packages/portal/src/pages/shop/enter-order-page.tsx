@@ -1,5 +1,5 @@
 import { Alert, Anchor, Box, Button, Group, Skeleton, Stack, Text } from '@mantine/core';
-import { useDebouncedValue, useWindowEvent } from '@mantine/hooks';
+import { useDebouncedValue } from '@mantine/hooks';
 import type { OrderResponse } from '@ordermill/contracts';
 import { useQuery } from '@tanstack/react-query';
 import { type KeyboardEvent, type ReactNode, type SyntheticEvent, useEffect, useRef, useState } from 'react';
@@ -9,6 +9,7 @@ import { ApiProblem, isUnknown } from '../../api/request.js';
 import { shopOrdersQuery } from '../../api/shop.js';
 import { NoAnswer } from '../../components/dialog.js';
 import { Icon, RemoveButton } from '../../components/icons.js';
+import { useLeaveQuestion } from '../../components/leave-question.js';
 import { Failure } from '../../components/message.js';
 import { PageHeader, Panel } from '../../components/page.js';
 import { toast } from '../../components/toasts.js';
@@ -89,8 +90,8 @@ interface PartProps {
 }
 
 const OrderForm = ({ start }: { readonly start: OrderEntry }): ReactNode => {
-  const [entry, setEntry] = useState(start);
-  const [isEdited, setEdited] = useState(false);
+  const [first] = useState(start);
+  const [entry, setEntry] = useState(first);
   const [attempts, setAttempts] = useState(0);
   const placing = usePlaceOrder();
   const navigate = useNavigate();
@@ -98,10 +99,7 @@ const OrderForm = ({ start }: { readonly start: OrderEntry }): ReactNode => {
   const problems = attempts > 0 ? checkEntry(entry) : {};
   const refused = placing.error instanceof ApiProblem ? placing.error.fields : {};
 
-  useLeaveQuestion(
-    isEdited || isUnknown(placing.error),
-    isUnknown(placing.error) ? 'This order may have been placed. Leave without finding out?' : 'Leave, and discard this order?',
-  );
+  useLeaveQuestion(() => entry !== first && !isUnknown(placing.error) && 'Leave, and discard this order?');
   useEffect(() => {
     if (attempts > 0 || placing.error) form.current?.querySelector<HTMLElement>('[aria-invalid=true]')?.focus();
   }, [attempts, placing.error]);
@@ -123,10 +121,7 @@ const OrderForm = ({ start }: { readonly start: OrderEntry }): ReactNode => {
   };
   const part: PartProps = {
     entry,
-    change: (change) => {
-      setEntry({ ...entry, ...change });
-      setEdited(true);
-    },
+    change: (change) => setEntry({ ...entry, ...change }),
     errorAt: (path, label) => problems[path] ?? (refused[path] && `${label} ${refused[path]}`),
   };
   if (isUnknown(placing.error)) return <NoAnswer action={placing} onRetry={place} />;
@@ -159,21 +154,6 @@ const OrderForm = ({ start }: { readonly start: OrderEntry }): ReactNode => {
       </Stack>
     </form>
   );
-};
-
-/** Asks before the user leaves the page. Redirects replace the page, as after placing the order, and need no question. */
-const useLeaveQuestion = (isNeeded: boolean, question: string): void => {
-  useWindowEvent('beforeunload', (event) => isNeeded && event.preventDefault());
-  useEffect(() => {
-    if (!isNeeded || !('navigation' in window)) return undefined;
-    const ask = (event: NavigateEvent): void => {
-      const isLeaving =
-        event.cancelable && event.destination.sameDocument && !event.hashChange && event.navigationType !== 'replace';
-      if (isLeaving && !window.confirm(question)) event.preventDefault();
-    };
-    window.navigation.addEventListener('navigate', ask);
-    return () => window.navigation.removeEventListener('navigate', ask);
-  }, [isNeeded, question]);
 };
 
 /** A scanner ends an SKU with Enter, and on a phone people press it to close the keyboard. Neither should place the order. */

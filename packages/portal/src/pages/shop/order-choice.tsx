@@ -4,7 +4,7 @@ import type { OrderResponse } from '@ordermill/contracts';
 import { type QueryClient, useQueryClient } from '@tanstack/react-query';
 import { type ReactNode, useState } from 'react';
 import { ordersKey } from '../../api/orders.js';
-import { isUnknown, useAction } from '../../api/request.js';
+import { isTurnedAway, isUnknown, useAction } from '../../api/request.js';
 import { ConfirmDialog } from '../../components/dialog.js';
 import { useIsNarrow } from '../../components/page.js';
 import { toast } from '../../components/toasts.js';
@@ -158,12 +158,12 @@ interface MarkDialogProps extends MarkChosenProps {
 
 const MarkDialog = ({ choice, as, step, failed, children, asked, ask }: MarkDialogProps): ReactNode => {
   const client = useQueryClient();
-  const mark = async (orders: readonly OrderResponse[], idempotencyKey: string): Promise<void> => {
+  const mark = async (orders: readonly OrderResponse[], idempotencyKey: string, isRepetition = false): Promise<void> => {
     const failures = new Map<OrderResponse, string>();
     for (const order of orders)
       await step(client, order, `${idempotencyKey}-${order.id}`).catch((error: unknown) => {
         // The next attempt starts again with the first order, with the same keys.
-        if (isUnknown(error)) throw error;
+        if (isUnknown(error) || (isRepetition && isTurnedAway(error))) throw error;
         failures.set(order, `${orderName(order)}: ${messageOf(error)}`);
       });
     ask([...failures.keys()]);

@@ -35,7 +35,7 @@ export class ScanSession {
   private waiting: OrderResponse | undefined;
   private queue = Promise.resolve();
   /** The requests whose outcome is unknown, by order id. The next scan of such an order repeats its request. */
-  private readonly unanswered = new Map<string, () => Promise<void>>();
+  readonly unanswered = new Map<string, () => Promise<void>>();
 
   constructor(private readonly ports: ScanPorts) {}
 

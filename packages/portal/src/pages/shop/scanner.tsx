@@ -6,6 +6,7 @@ import { type ReactNode, type RefObject, type SyntheticEvent, useEffect, useStat
 import { sendRest } from '../../api/fulfilment.js';
 import { ordersKey } from '../../api/orders.js';
 import { searchOrders } from '../../api/shop.js';
+import { useLeaveQuestion } from '../../components/leave-question.js';
 import { useIsNarrow } from '../../components/page.js';
 import { SegmentedControl } from '../../components/segmented-control.js';
 import { type ScanResult, ScanSession, type ScanSettings, titleOf } from './scan-session.js';
@@ -137,6 +138,7 @@ const useScanSession = () => {
       },
     });
   });
+  useLeaveQuestion(() => session.unanswered.size > 0 && 'A scan got no answer. Leave without scanning its slip again?');
   const dismiss = (number: number): void => setResults((earlier) => earlier.filter((result) => result.number !== number));
   return { session, waiting, results, dismiss };
 };
