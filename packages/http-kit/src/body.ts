@@ -26,8 +26,8 @@ export const readBody: Middleware<RequestState & Partial<Pick<PrincipalState, 'p
     await discardRest(ctx.req);
     throw error;
   });
-  // A slow upload makes room for others before they are refused, and waits again when it is complete.
-  const giveWay = setTimeout(shrink, slowUploadMs, 0);
+  // A slow upload releases its reservation, so that waiting requests do not time out. It reserves again once its body has arrived.
+  const giveWay = setTimeout(() => shrink(0), slowUploadMs);
   try {
     const bytes = await readBytes(ctx).finally(() => clearTimeout(giveWay));
     if (shrink(bytes.length) === 0) shrink = await budget.reserve(user, Math.min(bytes.length, maxBodyBytes));

@@ -13,7 +13,7 @@ export const readArchiveReplays: NonNullable<Application['actionsOf']> = async (
   });
 };
 
-/** Only the archive has an index of event ids, and that index begins with the source. */
+/** Finds the subjects of events in the archive. The query lists the sources, so that it can use the index on (source, id). */
 export const readArchivedSubjects = async (database: ServiceDatabase, eventIds: readonly string[]) => {
   if (database.service !== archiveService) return [];
   return database.queryOptional<{ id: string; subject: string }>({

@@ -14,7 +14,7 @@ type Batches = AsyncIterable<readonly object[]> | Iterable<readonly object[]>;
 
 /**
  * Streams everything that the services store about a user, as one JSON object. It rejects if a database or an added service does not
- * answer at first. A later failure ends the stream with an error, so that a client never takes a part for the whole.
+ * answer before streaming starts. A later failure aborts the stream, so that a client cannot mistake a partial export for a complete one.
  */
 export const exportUser = async (userId: string, all: readonly ServiceDatabase[]): Promise<Readable> => {
   const [ofOrders, ofPayments] = [databaseOf(all, 'order'), databaseOf(all, 'payment')];
@@ -98,7 +98,7 @@ const readInBatches = async (
   };
 };
 
-/** Empty columns, missing columns and fields within them get the defaults of the API. */
+/** Applies the API's defaults to null or missing columns, and to fields that are missing from JSON columns. */
 const toResponses = (response: z.ZodObject, rows: readonly Row[]): readonly Row[] => {
   const valueOf = (field: z.ZodType, stored: unknown): unknown => {
     const parsed = field.safeParse(stored ?? null);

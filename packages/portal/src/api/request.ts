@@ -50,7 +50,7 @@ const transient = new Set([408, 425, 429]);
 export const isTransient = (error: unknown): error is Error =>
   error instanceof NetworkError || (error instanceof ApiProblem && (error.status >= 500 || transient.has(error.status)));
 
-/** Whether a repetition may have been refused before the service looked at it, so that it says nothing about the first request. */
+/** Whether a retry may have failed before the service handled it. If so, the first request's outcome is still unknown. */
 export const isTurnedAway = (error: unknown): error is Error =>
   isTransient(error) || (error instanceof ApiProblem && (error.status === 401 || error.status === 403));
 
@@ -90,8 +90,8 @@ const unreachable = 'Ordermill cannot be reached. Check your connection.';
 const definiteFailures = new Set(['internal_error', 'starting', 'identity_provider_unavailable']);
 
 /**
- * Other server errors may hide an answer that was lost further on. A failed check of the order policy or the sign-in changes nothing, but
- * it has the same code as a service that broke off, so only its text tells.
+ * A server error that is not in `definiteFailures` may come after the change was made. A failed check of the order policy or the sign-in
+ * changes nothing, but shares its code with a dropped connection, so it is recognised by its message.
  */
 const mayHaveActed = (error: Error): boolean =>
   !(error instanceof ApiProblem) ||
@@ -143,7 +143,7 @@ export const useAction = <Body, Answer>(
   const mutationFn = (body: Body): Promise<Answer> => action.run((key) => send(body, key, !!action.unanswered));
   const mutation = useMutation({ ...options, mutationFn });
   useLeaveQuestion((isUnloading) => !!(action.unanswered ?? (isUnloading && action.running)) && `${notKnown} Leave anyway?`);
-  // The page can also go without a question, as when the session ends.
+  // The page can also close without asking, for example when the session ends.
   useEffect(() => () => action.unanswered && toast(`${notKnown} Check that before you repeat it.`), [action]);
   const reset = (): void => {
     // A reset in flight would hide the outcome too.

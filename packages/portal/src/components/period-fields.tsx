@@ -20,7 +20,7 @@ interface DayFieldProps extends Pick<TextInputProps, 'label' | 'error'> {
   readonly onChoose: (day: string) => void;
 }
 
-/** Keeps what is being typed, and passes on only a whole day or none. When the user leaves it, it shows the day that applies. */
+/** Keeps what is being typed, and reports only a complete date or an empty value. On blur, it shows the date in use. */
 const DayField = ({ day, onChoose, ...rest }: DayFieldProps): ReactNode => {
   const [typed, setTyped] = useState<string>();
   const change = ({ value, validity }: HTMLInputElement): void => {

@@ -204,7 +204,11 @@ export const JourneyEvents = ({
               <Text size="sm" my={4}>
                 Correlation id <TextLink to={journeyAddress(event.correlationId)}>{event.correlationId}</TextLink>
               </Text>
-              <Payload label={`Data of ${event.type}`}>{JSON.stringify(event.data, null, 2)}</Payload>
+              <Payload label={`Data of ${event.type}`}>
+                {event.dataOmitted
+                  ? 'The data is left out, because the journey is too large.'
+                  : JSON.stringify(event.data, null, 2)}
+              </Payload>
             </Box>
           </Timeline.Item>
         );

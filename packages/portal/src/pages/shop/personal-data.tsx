@@ -77,7 +77,7 @@ const Consequences = ({ userId, check }: { readonly userId: string; readonly che
       {isBlocked(check) && <Blockers {...check} />}
       {uncoveredServices && (
         <Notice color="yellow" role="note" title={`This does not reach the tables of the ${namedServices(...uncoveredServices)}`}>
-          Have the customer erased there too. The export also lacks these tables.
+          Ask your developers to erase the customer there too. The export also lacks these tables.
         </Notice>
       )}
       <Text size="sm">

@@ -10,7 +10,7 @@ export interface ScanPorts {
   /** Sends the pieces that are left, unless the order has changed since it was read. */
   readonly send: (order: OrderResponse, shipment: Partial<Shipment>, idempotencyKey: string) => Promise<void>;
   readonly report: (result: ScanResult) => void;
-  /** The order that waits for its label has changed. */
+  /** Called with the order that now waits for its label, if any. */
   readonly onWaiting: (order: OrderResponse | undefined) => void;
 }
 
@@ -87,7 +87,7 @@ export class ScanSession {
     );
     const unsent = waiting ? ` ${titleOf(waiting)} was not sent.` : '';
     if (labelled) return this.refuse(`The label ${code} belongs to ${titleOf(labelled)} already.${unsent}`);
-    // A slip of an unknown order is no label.
+    // A code that starts with # is a slip even if no order matches, so it is never a tracking number.
     if (waiting && !code.startsWith('#')) return this.send(waiting, { carrier, trackingNumber: code });
     const advice = withLabels ? 'Scan the slip first, then the label.' : 'To record labels, choose “Slip, then label”.';
     this.refuse(`No order has the number ${code}. ${advice}${unsent}`);
