@@ -49,10 +49,17 @@ export const runServicesUntil = async (stopping: AbortSignal, options: AllServic
   if (folder === undefined) {
     for (const { name, port } of started) process.stdout.write(`${name} starts on http://localhost:${port}\n`);
   } else {
+    writeServersFile(folder, env);
     for (const each of planned) if (!started.includes(each)) explainManualStart(folder, each);
     print(`starting ${started.map(({ name }) => name).join(', ')}, each as a process`);
   }
   await runProcesses(started, stopping);
+};
+
+/** Only this program knows the project's settings, and a service cannot join the shop's databases without them. */
+const writeServersFile = (folder: string, env: NodeJS.ProcessEnv): void => {
+  const names = ['DATABASE_URL', 'AMQP_URL', 'DATABASE_LAYOUT', 'DATABASE_PREFIX'].filter((name) => env[name]);
+  writeEnvFile(resolve(folder, 'servers.env'), Object.fromEntries(names.map((name) => [name, env[name] ?? ''])));
 };
 
 const explainManualStart = (folder: string, { name, args, port }: { name: string; args: string[]; port: number }): void => {
