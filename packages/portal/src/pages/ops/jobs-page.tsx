@@ -1,23 +1,20 @@
 import { Stack, Table, Text } from '@mantine/core';
-import type { CancelJobBody, JobList, JobResponse } from '@ordermill/contracts/internal';
+import type { JobList, JobResponse } from '@ordermill/contracts/internal';
 import { useQuery } from '@tanstack/react-query';
-import { type ReactNode, useState } from 'react';
+import type { ReactNode } from 'react';
 import { cancelJob, jobsQuery, mostJobs, subjectQuery } from '../../api/operations.js';
 import { PageHeader, Panel } from '../../components/page.js';
 import { useAddressFilter } from '../../components/pager.js';
 import { StatusBadge } from '../../components/values.js';
 import type { Badge } from '../../format/words.js';
-import { ActionDialog, Actions, Loaded, Rows, SearchField, SmallButton, Subject } from './parts.js';
+import { ActionButton, Actions, Loaded, Rows, SearchField, Subject } from './parts.js';
 import { numeral, serviceTitle } from './words.js';
-
-type Choice = CancelJobBody & Pick<JobResponse, 'type' | 'subject'>;
 
 /** The jobs of one consumer that are stored in PostgreSQL, and its largest groups. */
 export const JobsPage = (): ReactNode => {
   const { filter, choose } = useAddressFilter(['consumer', 'search']);
   const { consumer = '', search } = filter;
   const { data: subject = search } = useQuery(subjectQuery(search));
-  const [choice, setChoice] = useState<Choice>();
   return (
     <>
       <PageHeader
@@ -40,12 +37,11 @@ export const JobsPage = (): ReactNode => {
                 {data.length === mostJobs && `These are the first ${mostJobs} jobs. `}
                 {!tracked && 'Jobs can be cancelled only if their consumer has the option trackJobs.'}
               </Text>
-              {data.length > 0 && <Jobs jobs={data} onCancel={tracked ? (job) => setChoice({ ...job, consumer }) : undefined} />}
+              {data.length > 0 && <Jobs jobs={data} consumer={consumer} tracked={tracked} />}
             </Panel>
           </Stack>
         )}
       </Loaded>
-      {choice && <CancelDialog choice={choice} onClose={() => setChoice(undefined)} />}
     </>
   );
 };
@@ -74,13 +70,13 @@ const badges: Readonly<Record<JobResponse['state'], Badge>> = {
   cancelled: { text: 'Cancelled', tone: 'bad' },
 };
 
-interface JobsProps {
+interface JobsProps extends Pick<JobList, 'tracked'> {
   readonly jobs: readonly JobResponse[];
-  readonly onCancel: ((job: Omit<Choice, 'consumer'>) => void) | undefined;
+  readonly consumer: string;
 }
 
-const Jobs = ({ jobs, onCancel }: JobsProps): ReactNode => (
-  <Rows label="Jobs" head={['Job', 'Subject', 'Group', 'Priority', 'State', ...(onCancel ? ['Action'] : [])]}>
+const Jobs = ({ jobs, consumer, tracked }: JobsProps): ReactNode => (
+  <Rows label="Jobs" head={['Job', 'Subject', 'Group', 'Priority', 'State', ...(tracked ? ['Action'] : [])]}>
     {jobs.map(({ eventId, source, type, subject, group, priority, state, error }, index) => (
       // A queue can hold several copies of an event.
       <Table.Tr key={`${index} ${eventId}`}>
@@ -103,11 +99,22 @@ const Jobs = ({ jobs, onCancel }: JobsProps): ReactNode => (
         <Table.Td>
           <StatusBadge badge={badges[state]} />
         </Table.Td>
-        {onCancel && (
+        {tracked && (
           <Table.Td>
             {source !== null && state !== 'cancelled' && (
               <Actions>
-                <SmallButton onClick={() => onCancel({ eventId, source, type, subject })}>Cancel…</SmallButton>
+                <ActionButton
+                  label="Cancel…"
+                  title="Cancel this job"
+                  act="Cancel job"
+                  leave="Keep job"
+                  failed="The job was not cancelled"
+                  isHarmful
+                  send={cancelJob}
+                  input={{ eventId, source, consumer }}
+                >
+                  {`The job for ${type} of ${subject} will not take effect. If it is already running, its calls to other systems may have happened. This cannot be undone.`}
+                </ActionButton>
               </Actions>
             )}
           </Table.Td>
@@ -116,21 +123,3 @@ const Jobs = ({ jobs, onCancel }: JobsProps): ReactNode => (
     ))}
   </Rows>
 );
-
-const CancelDialog = ({ choice, onClose }: { readonly choice: Choice; readonly onClose: () => void }): ReactNode => {
-  const { type, subject, ...job } = choice;
-  return (
-    <ActionDialog
-      title="Cancel this job"
-      act="Cancel job"
-      leave="Keep job"
-      failed="The job was not cancelled"
-      isHarmful
-      send={cancelJob}
-      input={job}
-      onClose={onClose}
-    >
-      {`The job for ${type} of ${subject} will not take effect. If it is already running, its calls to other systems may have happened. This cannot be undone.`}
-    </ActionDialog>
-  );
-};

@@ -1,99 +1,90 @@
-import { Button, Stack, Table, Text } from '@mantine/core';
+import { Stack, Table, Text } from '@mantine/core';
 import type { LostEvent, LostEventList } from '@ordermill/contracts/internal';
 import { useQuery } from '@tanstack/react-query';
-import { type ReactNode, useState } from 'react';
+import type { ReactNode } from 'react';
 import { lostEventsQuery, settleLoss } from '../../api/operations.js';
 import { PageHeader, Panel } from '../../components/page.js';
 import { dateAndTime } from '../../format/dates.js';
-import { ActionDialog, Actions, Loaded, Notice, Rows, SmallButton, Subject } from './parts.js';
+import { ActionButton, Actions, Loaded, Notice, Rows, Subject } from './parts.js';
 import { counted, namedServices } from './words.js';
 
-/** An action that waits for the operator's confirmation. */
-interface Choice {
-  readonly request: Parameters<typeof settleLoss>[0];
-  readonly title: string;
-  readonly effect: string;
-}
+export const LostEventsPage = (): ReactNode => (
+  <>
+    <PageHeader title="Lost events" below="Events that were published, but never reached a consumer." />
+    <Loaded query={useQuery(lostEventsQuery)} what="lost events" showsUnknown>
+      {({ data, totals, logsBehind, unavailable }) => (
+        <Stack>
+          {totals.length + logsBehind.length + unavailable.length === 0 && (
+            <Notice color="green" title="No lost events">
+              A loss appears here about three minutes after its consumer has caught up.
+            </Notice>
+          )}
+          {[...new Set(logsBehind.map(({ publisher }) => publisher))].map((publisher) => (
+            <LogBehind key={publisher} publisher={publisher} />
+          ))}
+          {totals.map((total) => (
+            <Loss key={`${total.consumer} ${total.publisher}`} total={total} events={data} />
+          ))}
+        </Stack>
+      )}
+    </Loaded>
+  </>
+);
 
-interface Choosing {
-  readonly onChoose: (choice: Choice) => void;
-}
+/** The part of the dialog that is the same for every loss that an operator accepts. */
+const accepting = { act: 'Accept', failed: 'The loss was not accepted', isHarmful: true, send: settleLoss };
 
-export const LostEventsPage = (): ReactNode => {
-  const [choice, setChoice] = useState<Choice>();
-  return (
-    <>
-      <PageHeader title="Lost events" below="Events that were published, but never reached a consumer." />
-      <Loaded query={useQuery(lostEventsQuery)} what="lost events" showsUnknown>
-        {({ data, totals, logsBehind, unavailable }) => (
-          <Stack>
-            {totals.length + logsBehind.length + unavailable.length === 0 && (
-              <Notice color="green" title="No lost events">
-                A loss appears here about three minutes after its consumer has caught up.
-              </Notice>
-            )}
-            {[...new Set(logsBehind.map(({ publisher }) => publisher))].map((publisher) => (
-              <LogBehind key={publisher} publisher={publisher} onChoose={setChoice} />
-            ))}
-            {totals.map((total) => (
-              <Loss key={`${total.consumer} ${total.publisher}`} total={total} events={data} onChoose={setChoice} />
-            ))}
-          </Stack>
-        )}
-      </Loaded>
-      {choice && <ChoiceDialog choice={choice} onClose={() => setChoice(undefined)} />}
-    </>
-  );
-};
+const LogBehind = ({ publisher }: { readonly publisher: string }): ReactNode => (
+  <Panel title={`The database of the ${namedServices(publisher)} lacks events`}>
+    <Text size="sm">
+      Other services have handled events that are not in its log, so the database is new or went back in time. Check its
+      DATABASE_URL, or restore a newer backup.
+    </Text>
+    <Actions>
+      <ActionButton
+        {...accepting}
+        label="Accept…"
+        button={{ size: 'sm' }}
+        title="Accept the missing data"
+        input={{ action: 'accept', publisher, problem: 'log_behind' }}
+      >
+        The problem is no longer reported. Other services keep what they did because of the missing events.
+      </ActionButton>
+    </Actions>
+  </Panel>
+);
 
-const LogBehind = ({ publisher, onChoose }: Choosing & { readonly publisher: string }): ReactNode => {
-  const accept: Choice = {
-    request: { action: 'accept', publisher, problem: 'log_behind' },
-    title: 'Accept the missing data',
-    effect: 'The problem is no longer reported. Other services keep what they did because of the missing events.',
-  };
-  return (
-    <Panel title={`The database of the ${namedServices(publisher)} lacks events`}>
-      <Text size="sm">
-        Other services have handled events that are not in its log, so the database is new or went back in time. Check its
-        DATABASE_URL, or restore a newer backup.
-      </Text>
-      <Actions>
-        <Button variant="default" onClick={() => onChoose(accept)}>
-          Accept…
-        </Button>
-      </Actions>
-    </Panel>
-  );
-};
-
-interface LossProps extends Choosing {
+interface LossProps {
   readonly total: LostEventList['totals'][number];
   /** Those of all consumers. */
   readonly events: readonly LostEvent[];
 }
 
-const Loss = ({ total: { consumer, publisher, count }, events, onChoose }: LossProps): ReactNode => {
+const Loss = ({ total: { consumer, publisher, count }, events }: LossProps): ReactNode => {
   const own = events.filter((event) => event.consumer === consumer && event.publisher === publisher);
   const all = counted(count, 'event');
   const title = `The ${namedServices(consumer)} lacks ${all} from the ${namedServices(publisher)}`;
-  const resend: Choice = {
-    request: { action: 'resend', consumer, publisher },
-    title: `Resend ${all}`,
-    effect: `Only the ${namedServices(consumer)} gets them, after newer events that it has already handled. No event takes effect twice.`,
-  };
-  const accept = (what: string, eventId?: string): Choice => ({
-    request: { action: 'accept', consumer, publisher, problem: 'events_lost', eventId },
+  const accept = (what: string, eventId?: string) => ({
+    ...accepting,
+    input: { action: 'accept', consumer, publisher, problem: 'events_lost', eventId } as const,
     title: `Accept the loss of ${what}`,
-    effect: 'An accepted event is never handled, and whatever waits for it, such as a refund, does not happen.',
+    children: 'An accepted event is never handled, and whatever waits for it, such as a refund, does not happen.',
   });
   return (
     <Panel title={title}>
       <Actions>
-        <Button onClick={() => onChoose(resend)}>Resend all…</Button>
-        <Button variant="default" onClick={() => onChoose(accept(all))}>
-          Accept all…
-        </Button>
+        <ActionButton
+          label="Resend all…"
+          button={{ size: 'sm', variant: 'filled' }}
+          title={`Resend ${all}`}
+          act="Resend"
+          failed="The events were not resent"
+          send={settleLoss}
+          input={{ action: 'resend', consumer, publisher }}
+        >
+          {`Only the ${namedServices(consumer)} gets them, after newer events that it has already handled. No event takes effect twice.`}
+        </ActionButton>
+        <ActionButton label="Accept all…" button={{ size: 'sm' }} {...accept(all)} />
       </Actions>
       <Rows label={title} head={['Event', 'Subject', 'Published', 'State', 'Action']}>
         {own.map(({ eventId, type, subject, time, status }) => (
@@ -108,7 +99,7 @@ const Loss = ({ total: { consumer, publisher, count }, events, onChoose }: LossP
             <Table.Td>{status === 'lost' ? 'Lost' : 'Being resent'}</Table.Td>
             <Table.Td>
               <Actions>
-                <SmallButton onClick={() => onChoose(accept(type, eventId))}>Accept…</SmallButton>
+                <ActionButton label="Accept…" {...accept(type, eventId)} />
               </Actions>
             </Table.Td>
           </Table.Tr>
@@ -116,22 +107,5 @@ const Loss = ({ total: { consumer, publisher, count }, events, onChoose }: LossP
       </Rows>
       {own.length < count && <Text size="sm">Not shown: {counted(count - own.length, 'event')}.</Text>}
     </Panel>
-  );
-};
-
-const ChoiceDialog = ({ choice, onClose }: { readonly choice: Choice; readonly onClose: () => void }): ReactNode => {
-  const isResend = choice.request.action === 'resend';
-  return (
-    <ActionDialog
-      title={choice.title}
-      act={isResend ? 'Resend' : 'Accept'}
-      failed={isResend ? 'The events were not resent' : 'The loss was not accepted'}
-      isHarmful={!isResend}
-      send={settleLoss}
-      input={choice.request}
-      onClose={onClose}
-    >
-      {choice.effect}
-    </ActionDialog>
   );
 };

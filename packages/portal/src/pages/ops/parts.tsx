@@ -16,6 +16,7 @@ import {
   TextInput,
   type TextInputProps,
 } from '@mantine/core';
+import { useDisclosure } from '@mantine/hooks';
 import { useQuery, type UseQueryResult } from '@tanstack/react-query';
 import { type ReactNode, useEffect, useRef, useState } from 'react';
 import { Link, useLocation } from 'react-router';
@@ -117,6 +118,25 @@ export const ActionDialog = <Input,>({ send, input, ...dialog }: ActionDialogPro
     action.mutate(input, { onSuccess: dialog.onClose });
   };
   return <ConfirmDialog {...dialog} failed={failed ?? dialog.failed} action={action} onAct={act} />;
+};
+
+interface ActionButtonProps<Input> extends Omit<ActionDialogProps<Input>, 'onClose'> {
+  readonly label: string;
+  /** By default, the button looks like a `SmallButton`. */
+  readonly button?: Pick<ButtonProps, 'variant' | 'size'>;
+}
+
+/** A button, and the `ActionDialog` that it opens. */
+export const ActionButton = <Input,>({ label, button, ...dialog }: ActionButtonProps<Input>): ReactNode => {
+  const [isOpen, { open, close }] = useDisclosure();
+  return (
+    <>
+      <SmallButton {...button} onClick={open}>
+        {label}
+      </SmallButton>
+      {isOpen && <ActionDialog {...dialog} onClose={close} />}
+    </>
+  );
 };
 
 /** The failure or the unknown outcome of an action that has no dialog. */

@@ -1,4 +1,4 @@
-import { Anchor, Button, Stack, Table, Text, TextInput, Timeline } from '@mantine/core';
+import { Anchor, Stack, Table, Text, TextInput, Timeline } from '@mantine/core';
 import type { SagaResponse } from '@ordermill/contracts/internal';
 import { useQuery } from '@tanstack/react-query';
 import { type ReactNode, useState } from 'react';
@@ -9,7 +9,7 @@ import { PageHeader, Panel } from '../../components/page.js';
 import { RelativeTime, StatusBadge, TextLink } from '../../components/values.js';
 import { dateAndTime } from '../../format/dates.js';
 import type { Tone } from '../../format/words.js';
-import { ActionDialog, Actions, Fact, Loaded, Notice, Payload } from './parts.js';
+import { ActionButton, Actions, Fact, Loaded, Notice, Payload } from './parts.js';
 import { counted, journeyAddress, serviceTitle } from './words.js';
 
 /** A subject can be any text, so it is not a part of the path. */
@@ -119,35 +119,30 @@ const Details = ({ saga }: { readonly saga: SagaResponse }): ReactNode => {
 };
 
 const FailButton = ({ saga: { consumer, subject, undo } }: { readonly saga: SagaResponse }): ReactNode => {
-  const [isOpen, setOpen] = useState(false);
   const [reason, setReason] = useState('');
   return (
     <Actions>
-      <Button variant="default" onClick={() => setOpen(true)}>
-        Fail…
-      </Button>
-      {isOpen && (
-        <ActionDialog
-          title="Fail this saga"
-          act="Fail saga"
-          failed="The saga was not failed"
-          isHarmful
-          send={failSaga}
-          input={{ consumer, subject, reason: reason.trim() }}
-          onClose={() => setOpen(false)}
-        >
-          <Text mb="sm" style={{ overflowWrap: 'anywhere' }}>
-            The saga of {subject} ends, and publishes {undo.join(', ') || 'nothing'}. This cannot be undone.
-          </Text>
-          <TextInput
-            label="Reason (optional)"
-            description="The service can read it, and may show it to its users."
-            maxLength={500}
-            value={reason}
-            onChange={({ currentTarget }) => setReason(currentTarget.value)}
-          />
-        </ActionDialog>
-      )}
+      <ActionButton
+        label="Fail…"
+        button={{ size: 'sm' }}
+        title="Fail this saga"
+        act="Fail saga"
+        failed="The saga was not failed"
+        isHarmful
+        send={failSaga}
+        input={{ consumer, subject, reason: reason.trim() }}
+      >
+        <Text mb="sm" style={{ overflowWrap: 'anywhere' }}>
+          The saga of {subject} ends, and publishes {undo.join(', ') || 'nothing'}. This cannot be undone.
+        </Text>
+        <TextInput
+          label="Reason (optional)"
+          description="The service can read it, and may show it to its users."
+          maxLength={500}
+          value={reason}
+          onChange={({ currentTarget }) => setReason(currentTarget.value)}
+        />
+      </ActionButton>
     </Actions>
   );
 };

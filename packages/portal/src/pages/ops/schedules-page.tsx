@@ -1,53 +1,33 @@
 import { Card, Table, Text } from '@mantine/core';
 import type { ScheduleResponse } from '@ordermill/contracts/internal';
 import { useQuery } from '@tanstack/react-query';
-import { type ReactNode, useState } from 'react';
+import type { ReactNode } from 'react';
 import { runSchedule, schedulesQuery } from '../../api/operations.js';
 import { PageHeader } from '../../components/page.js';
 import { RelativeTime, StatusBadge } from '../../components/values.js';
 import type { Badge } from '../../format/words.js';
-import { ActionDialog, Actions, Loaded, Notice, Rows, SmallButton } from './parts.js';
+import { ActionButton, Actions, Loaded, Notice, Rows } from './parts.js';
 import { serviceTitle } from './words.js';
 
 /** The cron schedules of all services. */
-export const SchedulesPage = (): ReactNode => {
-  const [chosen, setChosen] = useState<ScheduleResponse>();
-  return (
-    <>
-      <PageHeader title="Schedules" below="Work that repeats at planned times." />
-      <Loaded query={useQuery(schedulesQuery)} what="schedules">
-        {({ data }) =>
-          data.length === 0 ? (
-            <Notice color="gray" title="No service has a schedule">
-              A service declares one with eventing.cron().
-            </Notice>
-          ) : (
-            <Schedules schedules={data} onRun={setChosen} />
-          )
-        }
-      </Loaded>
-      {chosen && (
-        <ActionDialog
-          title={`Run ${chosen.name} now`}
-          act="Run now"
-          failed="The schedule was not run"
-          send={runSchedule}
-          input={chosen}
-          onClose={() => setChosen(undefined)}
-        >
-          It runs once more, and its planned runs stay.{chosen.paused && ' The run waits until its consumer is resumed.'}
-        </ActionDialog>
-      )}
-    </>
-  );
-};
+export const SchedulesPage = (): ReactNode => (
+  <>
+    <PageHeader title="Schedules" below="Work that repeats at planned times." />
+    <Loaded query={useQuery(schedulesQuery)} what="schedules">
+      {({ data }) =>
+        data.length === 0 ? (
+          <Notice color="gray" title="No service has a schedule">
+            A service declares one with eventing.cron().
+          </Notice>
+        ) : (
+          <Schedules schedules={data} />
+        )
+      }
+    </Loaded>
+  </>
+);
 
-interface SchedulesProps {
-  readonly schedules: readonly ScheduleResponse[];
-  readonly onRun: (schedule: ScheduleResponse) => void;
-}
-
-const Schedules = ({ schedules, onRun }: SchedulesProps): ReactNode => (
+const Schedules = ({ schedules }: { readonly schedules: readonly ScheduleResponse[] }): ReactNode => (
   <Card withBorder padding={0}>
     <Rows label="Schedules" head={['Schedule', 'Consumer', 'Pattern', 'Last run', 'Next run', 'State', 'Action']}>
       {schedules.map((schedule) => {
@@ -82,7 +62,17 @@ const Schedules = ({ schedules, onRun }: SchedulesProps): ReactNode => (
             <Table.Td>
               {!dormant && (
                 <Actions>
-                  <SmallButton onClick={() => onRun(schedule)}>Run now…</SmallButton>
+                  <ActionButton
+                    label="Run now…"
+                    title={`Run ${name} now`}
+                    act="Run now"
+                    failed="The schedule was not run"
+                    send={runSchedule}
+                    input={schedule}
+                  >
+                    It runs once more, and its planned runs stay.
+                    {schedule.paused && ' The run waits until its consumer is resumed.'}
+                  </ActionButton>
                 </Actions>
               )}
             </Table.Td>

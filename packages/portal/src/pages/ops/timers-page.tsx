@@ -1,25 +1,18 @@
 import { Card, Group, Table, Text } from '@mantine/core';
 import type { TimerResponse } from '@ordermill/contracts/internal';
 import { useQuery } from '@tanstack/react-query';
-import { type ReactNode, useState } from 'react';
 import { cancelTimer, runTimer, timersQuery } from '../../api/operations.js';
 import { PageHeader } from '../../components/page.js';
 import { Pager, useAddressFilter, useCursor } from '../../components/pager.js';
 import { RelativeTime, StatusBadge } from '../../components/values.js';
 import type { Badge } from '../../format/words.js';
-import { ActionDialog, Actions, Loaded, Notice, Rows, SelectField, ServiceFilter, SmallButton, Subject } from './parts.js';
+import { ActionButton, Actions, Loaded, Notice, Rows, SelectField, ServiceFilter, Subject } from './parts.js';
 import { counted, isNeverDue, serviceTitle } from './words.js';
-
-interface Choice {
-  readonly timer: TimerResponse;
-  readonly act: keyof typeof dialogs;
-}
 
 /** Scheduled work of the services, the next first. */
 export const TimersPage = () => {
   const { filter, choose } = useAddressFilter(['service', 'failing']);
   const cursor = useCursor();
-  const [choice, setChoice] = useState<Choice>();
   return (
     <>
       <PageHeader title="Timers" below="Scheduled work of the services, the next first." />
@@ -51,23 +44,17 @@ export const TimersPage = () => {
             {data.length === 0 ? (
               <Notice color="gray" title={filter.failing === 'true' ? 'No timer has failed' : 'No timer is waiting'} />
             ) : (
-              <Timers timers={data} onChoose={setChoice} />
+              <Timers timers={data} />
             )}
             <Pager nextCursor={nextCursor} words={{ back: 'Sooner', forward: 'Later' }} />
           </>
         )}
       </Loaded>
-      {choice && <TimerDialog {...choice} onClose={() => setChoice(undefined)} />}
     </>
   );
 };
 
-interface TimersProps {
-  readonly timers: readonly TimerResponse[];
-  readonly onChoose: (choice: Choice) => void;
-}
-
-const Timers = ({ timers, onChoose }: TimersProps) => (
+const Timers = ({ timers }: { readonly timers: readonly TimerResponse[] }) => (
   <Card withBorder padding={0}>
     <Rows label="Timers" head={['Timer', 'Consumer', 'Subject', 'Due', 'State', 'Actions']} minWidth={820}>
       {timers.map((timer) => (
@@ -99,32 +86,37 @@ const Timers = ({ timers, onChoose }: TimersProps) => (
           <Table.Td>
             <Actions>
               {(!timer.protected || timer.failures > 0 || isNeverDue(timer.due)) && (
-                <SmallButton onClick={() => onChoose({ timer, act: 'run' })}>Run now…</SmallButton>
+                <ActionButton
+                  label="Run now…"
+                  title="Run this timer now"
+                  act="Run now"
+                  failed="The timer was not run"
+                  send={runTimer}
+                  input={timer}
+                >
+                  {timer.type} of {timer.subject} fires now, and not again at its time.
+                </ActionButton>
               )}
-              {!timer.protected && <SmallButton onClick={() => onChoose({ timer, act: 'cancel' })}>Cancel…</SmallButton>}
+              {!timer.protected && (
+                <ActionButton
+                  label="Cancel…"
+                  title="Cancel this timer"
+                  act="Cancel timer"
+                  leave="Keep timer"
+                  failed="The timer was not cancelled"
+                  isHarmful
+                  send={cancelTimer}
+                  input={timer}
+                >
+                  {timer.type} of {timer.subject} never fires. This cannot be undone.
+                </ActionButton>
+              )}
             </Actions>
           </Table.Td>
         </Table.Tr>
       ))}
     </Rows>
   </Card>
-);
-
-const dialogs = {
-  run: { send: runTimer, title: 'Run this timer now', act: 'Run now', failed: 'The timer was not run' },
-  cancel: {
-    send: cancelTimer,
-    title: 'Cancel this timer',
-    act: 'Cancel timer',
-    leave: 'Keep timer',
-    failed: 'The timer was not cancelled',
-  },
-};
-
-const TimerDialog = ({ timer, act, onClose }: Choice & { readonly onClose: () => void }): ReactNode => (
-  <ActionDialog {...dialogs[act]} isHarmful={act === 'cancel'} input={timer} onClose={onClose}>
-    {`${timer.type} of ${timer.subject} ${act === 'run' ? 'fires now, and not again at its time' : 'never fires. This cannot be undone'}.`}
-  </ActionDialog>
 );
 
 /** A due timer fires within moments. */
