@@ -1,4 +1,4 @@
-import { Anchor, Box, Button, Group, NativeSelect, Paper, Skeleton, Table, Text } from '@mantine/core';
+import { Anchor, Box, Button, Group, type ModalProps, NativeSelect, Paper, Skeleton, Table, Text } from '@mantine/core';
 import { useDisclosure } from '@mantine/hooks';
 import type { OrderResponse, OrderStatus } from '@ordermill/contracts';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
@@ -213,13 +213,8 @@ const NoOrders = ({ onNew, onSamples, isPlacing }: NoOrdersProps) => {
   );
 };
 
-interface NewOrderDialogProps {
-  readonly opened: boolean;
-  readonly onClose: () => void;
-}
-
 /** Closing the dialog keeps the input. Cancelling or placing the order discards it. */
-const NewOrderDialog = ({ opened, onClose }: NewOrderDialogProps) => {
+const NewOrderDialog = ({ opened, onClose }: Pick<ModalProps, 'opened' | 'onClose'>) => {
   const navigate = useNavigate();
   const input = useRef<OrderFormValues>(undefined);
   const placing = usePlaceOrder();

@@ -76,7 +76,6 @@ export const ChangeBillingAddress = ({ order: current }: OrderProps): ReactNode 
         isOffered={Boolean(current.billingAddress)}
         button={{ size: 'compact-sm' }}
         title={`Remove the billing address of ${orderName(order)}?`}
-        fields={[]}
         act="Remove address"
         isHarmful
         failed="The billing address was not removed"

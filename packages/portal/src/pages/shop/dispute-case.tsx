@@ -134,9 +134,7 @@ const DisputeCase = ({
       )}
       <FormDialog
         label="Close case…"
-        button={{ size: 'xs' }}
         title="Close this case?"
-        fields={[]}
         act="Close case"
         failed="The case was not closed"
         action={useCloseCase(order.id, id)}
@@ -161,9 +159,7 @@ export const RecordOutcome = ({ order, dispute }: RecordOutcomeProps): ReactNode
   return (
     <FormDialog
       label="Record outcome…"
-      button={{ size: 'xs' }}
       title="Record the outcome of this dispute"
-      fields={[]}
       act="Record outcome"
       failed="The outcome was not recorded"
       onOpen={() => setOutcome(null)}

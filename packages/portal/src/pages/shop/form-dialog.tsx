@@ -78,7 +78,7 @@ export const useAsOpened = <Value extends object>(current: Value): readonly [Val
 };
 
 interface FormProps<Name extends string, Body, Answer> {
-  readonly fields: readonly Field<Name>[];
+  readonly fields?: readonly Field<Name>[];
   readonly act: string;
   readonly leave?: string;
   readonly isHarmful?: boolean;
@@ -94,7 +94,7 @@ interface FormProps<Name extends string, Body, Answer> {
   readonly toBody: (values: Readonly<Record<Name, string>>) => Body;
   readonly isPossible?: (values: Readonly<Record<Name, string>>) => boolean;
   /** The text of the toast. */
-  readonly done: (answer: Answer) => string;
+  readonly done?: (answer: Answer) => string;
   readonly children?: ReactNode;
 }
 
@@ -110,7 +110,7 @@ interface FormDialogProps<Name extends string, Body, Answer> extends FormProps<N
 
 /** A button, and the dialog with a form that it opens. */
 export const FormDialog = <Name extends string, Body, Answer>(props: FormDialogProps<Name, Body, Answer>): ReactNode => {
-  const { opener, label, isOffered = true, button, title, size = 'md', onOpen, ...form } = props;
+  const { opener, label, isOffered = true, button = { size: 'xs' }, title, size = 'md', onOpen, ...form } = props;
   const [isOpen, { open, close }] = useDisclosure();
   const ask = (): void => {
     form.action.reset();
@@ -135,7 +135,7 @@ export const FormDialog = <Name extends string, Body, Answer>(props: FormDialogP
 const Form = <Name extends string, Body, Answer>(
   props: FormProps<Name, Body, Answer> & { readonly onClose: () => void },
 ): ReactNode => {
-  const { fields, action, toBody, isPossible = () => true, done, children, ...confirm } = props;
+  const { fields = [], action, toBody, isPossible = () => true, done, children, ...confirm } = props;
   const [texts, setTexts] = useState<Readonly<Record<string, string>>>(() =>
     Object.fromEntries(fields.flatMap(({ name, value }) => (value ? [[name, oneLine(value)]] : []))),
   );
@@ -150,7 +150,7 @@ const Form = <Name extends string, Body, Answer>(
   const send = (body: Body): void => {
     const succeeded = (answer: Answer): void => {
       confirm.onClose();
-      toast(done(answer));
+      if (done) toast(done(answer));
     };
     // A failure shows as the error of the action.
     action.mutateAsync(body).then(succeeded, () => undefined);

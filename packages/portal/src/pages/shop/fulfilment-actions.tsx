@@ -1,12 +1,10 @@
-import { Button, Checkbox } from '@mantine/core';
-import { useDisclosure } from '@mantine/hooks';
+import { Checkbox } from '@mantine/core';
 import type { ParcelResponse, Shipment } from '@ordermill/contracts';
-import { type ReactNode, useImperativeHandle, useState } from 'react';
+import { type ReactNode, useState } from 'react';
 import { useCorrectTracking, useSendOrder, useSendParcel } from '../../api/fulfilment.js';
 import { useIsAdmin, useSession } from '../../api/session.js';
 import { useDeliverOrder, useHoldOrder, useReleaseOrder } from '../../api/shop.js';
-import { ConfirmDialog, type OpenerProps } from '../../components/dialog.js';
-import { toast } from '../../components/toasts.js';
+import type { OpenerProps } from '../../components/dialog.js';
 import { countOf, piecesLeft } from '../../format/pieces.js';
 import { awaitsOnlyApprovals, isPartlySent, orderName } from '../../format/words.js';
 import { Notice } from '../ops/parts.js';
@@ -181,7 +179,6 @@ export const CorrectTracking = (current: OrderProps & { readonly parcel: ParcelR
     <FormDialog
       label={`Edit tracking of parcel ${parcel.number}…`}
       isOffered={canFollowUp(current.order)}
-      button={{ size: 'xs' }}
       title={`Parcel ${parcel.number} of ${orderName(order)}`}
       fields={shipmentFields(parcel)}
       act="Save"
@@ -197,37 +194,19 @@ export const CorrectTracking = (current: OrderProps & { readonly parcel: ParcelR
 };
 
 /** Delivers one parcel, or without `parcel` the whole order. */
-export const DeliverOrder = ({ order, parcel, opener }: ActionProps & { readonly parcel?: ParcelResponse }): ReactNode => {
-  const delivering = useDeliverOrder(order.id, parcel?.number);
-  const [isAsked, { open, close }] = useDisclosure();
-  const ask = (): void => {
-    delivering.reset();
-    open();
-  };
-  useImperativeHandle(opener, () => ask);
-  const delivered = (): void => {
-    close();
-    toast(`${parcel ? `Parcel ${parcel.number}` : `Order ${orderName(order)}`} is marked as delivered.`);
-  };
-  return (
-    <>
-      {order.status === 'sent' && parcel?.status === 'sent' && (
-        <Button variant="default" size="xs" onClick={ask}>
-          Mark parcel {parcel.number} as delivered…
-        </Button>
-      )}
-      <ConfirmDialog
-        opened={isAsked}
-        title={`Mark ${parcel ? `parcel ${parcel.number}` : 'this order'} as delivered?`}
-        act="Mark as delivered"
-        failed={`The ${parcel ? 'parcel' : 'order'} was not marked as delivered`}
-        action={delivering}
-        onAct={() => delivering.mutate(undefined, { onSuccess: delivered })}
-        onClose={close}
-      >
-        {parcel ? 'Once all its parcels are delivered,' : 'Then'} {orderName(order)} can no longer be cancelled, and a voucher
-        that it earned can be used.
-      </ConfirmDialog>
-    </>
-  );
-};
+export const DeliverOrder = ({ order, parcel, opener }: ActionProps & { readonly parcel?: ParcelResponse }): ReactNode => (
+  <FormDialog
+    opener={opener}
+    label={`Mark parcel ${parcel?.number} as delivered…`}
+    isOffered={order.status === 'sent' && parcel?.status === 'sent'}
+    title={`Mark ${parcel ? `parcel ${parcel.number}` : 'this order'} as delivered?`}
+    act="Mark as delivered"
+    failed={`The ${parcel ? 'parcel' : 'order'} was not marked as delivered`}
+    action={useDeliverOrder(order.id, parcel?.number)}
+    toBody={() => undefined}
+    done={() => `${parcel ? `Parcel ${parcel.number}` : `Order ${orderName(order)}`} is marked as delivered.`}
+  >
+    {parcel ? 'Once all its parcels are delivered,' : 'Then'} {orderName(order)} can no longer be cancelled, and a voucher that it
+    earned can be used.
+  </FormDialog>
+);

@@ -1,6 +1,6 @@
-import { Button, Group, Text } from '@mantine/core';
+import { Group, Text } from '@mantine/core';
 import type { PaymentResponse, Refund } from '@ordermill/contracts';
-import { type ReactNode, useState } from 'react';
+import type { ReactNode } from 'react';
 import { useWithdrawPayment } from '../../api/books.js';
 import {
   type PaymentReceipt,
@@ -10,7 +10,7 @@ import {
   useRefund,
   useRetryRefund,
 } from '../../api/shop.js';
-import { ConfirmDialog, type OpenerProps } from '../../components/dialog.js';
+import type { OpenerProps } from '../../components/dialog.js';
 import { findRepayment, isOnCredit, refundableOf, showMoney } from '../../format/money.js';
 import { hasChargeback, isManual, isPaidElsewhere, refundMoney, repaymentRefundAdvice } from '../../format/payments.js';
 import { priceProblem, readAmount } from '../../format/typed-numbers.js';
@@ -76,7 +76,6 @@ export const RecordRepayment = ({ opener, ...current }: PaymentProps): ReactNode
     <FormDialog
       opener={opener}
       label="Record new payment…"
-      button={{ size: 'xs' }}
       title="Record a new payment"
       fields={[referenceField]}
       act={`Record ${money} as received`}
@@ -99,9 +98,7 @@ export const WithdrawPayment = ({ opener, ...current }: PaymentProps): ReactNode
     <FormDialog
       opener={opener}
       label="Withdraw payment…"
-      button={{ size: 'xs' }}
       title="Withdraw this payment?"
-      fields={[]}
       act={`Withdraw ${moneyToWithdraw(payment)}`}
       leave="Keep it"
       isHarmful
@@ -184,7 +181,6 @@ export const RecordRefund = ({ order, refund, opener }: RefundProps & OpenerProp
   <FormDialog
     opener={opener}
     label="Record as paid…"
-    button={{ size: 'xs' }}
     title="Record this refund as paid?"
     fields={[{ name: 'reference', label: 'Reference', description: 'Such as the id of your bank transfer.', check: required }]}
     act="Record as paid"
@@ -214,44 +210,28 @@ const advice = (refund: Refund): string => {
   return `The customer does not have this money. ${sentence(refund.failureReason ?? 'refund_failed')}.`;
 };
 
-const RepeatOrDiscard = ({ order, refund }: RefundProps): ReactNode => {
-  const [asked, ask] = useState<'retry' | 'discard' | null>(null);
-  const retrying = useRetryRefund(order.id, refund.id);
-  const discarding = useDiscardRefund(order.id, refund.id);
-  const money = refundMoney(refund, order);
-  const close = (): void => ask(null);
-  return (
-    <>
-      <Button variant="default" size="xs" onClick={() => ask('retry')}>
-        Repeat refund…
-      </Button>
-      {refund.reason !== 'order_cancelled' && !refund.surplus && (
-        <Button variant="default" size="xs" onClick={() => ask('discard')}>
-          Discard refund…
-        </Button>
-      )}
-      <ConfirmDialog
-        opened={asked === 'discard'}
-        title="Discard this refund?"
-        act="Discard refund"
-        failed="The refund was not discarded"
-        action={discarding}
-        onAct={() => discarding.mutate({}, { onSuccess: close })}
-        onClose={close}
-      >
-        The customer will not get these {money}. You can refund them again later.
-      </ConfirmDialog>
-      <ConfirmDialog
-        opened={asked === 'retry'}
-        title="Repeat this refund?"
-        act="Repeat refund"
-        failed="The refund was not repeated"
-        action={retrying}
-        onAct={() => retrying.mutate({}, { onSuccess: close })}
-        onClose={close}
-      >
-        The payment gateway will try again to return {money} the way it was paid.
-      </ConfirmDialog>
-    </>
-  );
-};
+const RepeatOrDiscard = ({ order, refund }: RefundProps): ReactNode => (
+  <>
+    <FormDialog
+      label="Repeat refund…"
+      title="Repeat this refund?"
+      act="Repeat refund"
+      failed="The refund was not repeated"
+      action={useRetryRefund(order.id, refund.id)}
+      toBody={() => ({})}
+    >
+      The payment gateway will try again to return {refundMoney(refund, order)} the way it was paid.
+    </FormDialog>
+    <FormDialog
+      label="Discard refund…"
+      isOffered={refund.reason !== 'order_cancelled' && !refund.surplus}
+      title="Discard this refund?"
+      act="Discard refund"
+      failed="The refund was not discarded"
+      action={useDiscardRefund(order.id, refund.id)}
+      toBody={() => ({})}
+    >
+      The customer will not get these {refundMoney(refund, order)}. You can refund them again later.
+    </FormDialog>
+  </>
+);

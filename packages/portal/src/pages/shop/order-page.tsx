@@ -1,5 +1,5 @@
 import { Anchor, Group, Stack, Text } from '@mantine/core';
-import type { Dispute, HoldReason, OrderResponse, PaymentResponse, Refund } from '@ordermill/contracts';
+import type { Dispute, HoldReason, OrderResponse, Refund } from '@ordermill/contracts';
 import { type ReactNode, Suspense } from 'react';
 import { Link } from 'react-router';
 import { useOfferedProviders } from '../../api/payments.js';
@@ -17,6 +17,7 @@ import { HistoryPanel } from '../order-history.js';
 import { OrderParts } from '../order-parts.js';
 import { MoneyPanel, PaymentPanel } from '../order-payment.js';
 import { CancelledNotice, ItemsPanel, LoadedOrder, type OrderProps, type OrderViewProps } from '../order-view.js';
+import type { PaidOrder } from '../payment-actions.js';
 import { SlowPaymentNotice } from '../slow-payment-notice.js';
 import { isOpen } from './action-choice.js';
 import { ChangeAddress, ChangeBillingAddress } from './change-address.js';
@@ -142,15 +143,7 @@ const DetailsPanel = ({ order: { description, reference } }: OrderProps): ReactN
     </Panel>
   );
 
-const HoldNotice = ({
-  reason,
-  order,
-  payment,
-}: {
-  readonly reason: HoldReason;
-  readonly order: OrderResponse;
-  readonly payment: PaymentResponse | undefined;
-}): ReactNode => {
+const HoldNotice = ({ reason, order, payment }: PaidOrder & { readonly reason: HoldReason }): ReactNode => {
   const left = payment
     ? `${showMoney(refundableOf(payment), order.currency)} of ${showMoney(payment.amount, order.currency)}`
     : 'a part';

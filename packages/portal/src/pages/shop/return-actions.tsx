@@ -54,7 +54,6 @@ export const ReceiveReturn = ({
       opener={opener}
       label="Receive…"
       isOffered={status === 'open'}
-      button={{ size: 'xs' }}
       title={`Receive return ${number} of ${orderName(order)}`}
       size="lg"
       fields={[refund.field, noteField(order)]}
@@ -81,7 +80,6 @@ export const CancelReturn = ({ order, announced: { number, status } }: Omit<Retu
   <FormDialog
     label="Cancel return…"
     isOffered={status === 'open'}
-    button={{ size: 'xs' }}
     title={`Cancel return ${number}?`}
     fields={[noteField(order)]}
     act="Cancel return"

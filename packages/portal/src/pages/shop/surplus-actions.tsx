@@ -42,9 +42,7 @@ export const WithdrawSurplus = ({ order, refund }: OrderProps & { readonly refun
   return (
     <FormDialog
       label="Withdraw…"
-      button={{ size: 'xs' }}
       title="Withdraw this money?"
-      fields={[]}
       act={`Withdraw ${money}`}
       leave="Keep it"
       isHarmful

@@ -35,7 +35,6 @@ export const GrantVoucher = ({ order: { userId, currency, customer } }: OrderPro
   <FormDialog
     label="Give voucher…"
     isOffered={!isErased(userId)}
-    button={{ size: 'xs' }}
     title="Give a voucher"
     fields={[
       { name: 'amount', label: `Value in ${currency}`, kind: 'amount', check: (text) => priceProblem(text, currency) },
@@ -146,9 +145,7 @@ export const RevokeVoucher = ({ voucher }: { readonly voucher: VoucherResponse }
     <FormDialog
       label="Revoke…"
       isOffered={status === 'issued'}
-      button={{ size: 'xs' }}
       title="Revoke this voucher?"
-      fields={[]}
       act="Revoke voucher"
       leave="Keep it"
       isHarmful
