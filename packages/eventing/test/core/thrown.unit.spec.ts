@@ -5,7 +5,7 @@ import { describeError, rootCauseOf, toMessage, toReadable, toText } from '../..
 import { permanentReason, PermanentError } from '../../src/engine/failures.js';
 import { RetryAfter, retryAfterIn } from '../../src/engine/retry-after.js';
 import { errorTextOf, withoutRootCause, withRootCause } from '../../src/queue/stored-messages.js';
-import { deadLetterHeaders, historyOf } from '../../src/transports/rabbitmq/messages.js';
+import { deadLetterHeaders, toMessage as readDelivery } from '../../src/transports/rabbitmq/messages.js';
 import { thrownValues } from '../support/thrown-values.js';
 
 const refused = (address: string) => Object.assign(new Error(`connect ECONNREFUSED ${address}`), { code: 'ECONNREFUSED' });
@@ -114,8 +114,8 @@ describe('the description of an error', () => {
       }, undefined);
       const failure = { ...describeError(thrown), reason: 'exhausted', tries: 1 } as const;
       const now = new Date();
-      const history = historyOf({ fields: { exchange: 'events', routingKey: 'a.b' }, properties: {} } as never, now);
-      const headers = deadLetterHeaders(history, failure, 'queue', now);
+      const message = readDelivery({ fields: { exchange: 'events', routingKey: 'a.b' }, properties: {} } as never, now);
+      const headers = deadLetterHeaders(message, failure, 'queue', now);
 
       const inHeader = { error: String(headers['x-ordermill-error']), stack: String(headers['x-ordermill-stack']) };
       expect(Buffer.byteLength(inHeader.error)).to.be.at.most(2_048);

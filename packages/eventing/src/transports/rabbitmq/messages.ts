@@ -86,19 +86,6 @@ export const propertiesOfReplay = ({ exchange, routingKey, properties }: Envelop
   mandatory: true,
 });
 
-/** The failures of a message as its headers state them. Any publisher may have written the headers. */
-export interface History {
-  readonly failedDeliveries: number;
-  /** The number of attempts before an operator redrove the message. */
-  readonly earlierAttempts: number;
-  readonly firstFailedAt: Date;
-  /** The first failure before an operator redrove the message. */
-  readonly earlierFailedAt?: Date;
-  /** The exchange and routing key under which it was first published. */
-  readonly exchange: string;
-  readonly routingKey: string;
-}
-
 type Headers = Readonly<Record<string, unknown>>;
 
 /** The attempts that have failed since the message was published or last redriven. */
@@ -123,60 +110,46 @@ const pastTimeOf = (value: unknown, now: Date): Date => {
   return time < now.getTime() ? new Date(time) : now;
 };
 
-export const historyOf = ({ fields, properties }: ConsumeMessage, now: Date): History => {
-  const headers: Headers = properties.headers ?? {};
-  const earlier = headers['x-ordermill-earlier-failed-at'];
-  const route = {
-    exchange: textOf(headers['x-ordermill-exchange'], fields.exchange),
-    routingKey: textOf(headers['x-ordermill-routing-key'], fields.routingKey),
-  };
-  // Only a dead letter has both headers, so somebody has moved one back, for example with a shovel. It starts over, as after a
-  // redrive.
-  if (headers['x-ordermill-reason'] !== undefined && headers['x-ordermill-failed-at'] !== undefined)
-    return {
-      failedDeliveries: 0,
-      earlierAttempts: countOf(headers['x-ordermill-tries']),
-      firstFailedAt: now,
-      earlierFailedAt: pastTimeOf(earlier ?? headers['x-ordermill-first-failed-at'], now),
-      ...route,
-    };
-  return {
-    failedDeliveries: countOf(headers['x-ordermill-rounds']),
-    earlierAttempts: countOf(headers['x-ordermill-earlier-tries']),
-    firstFailedAt: pastTimeOf(headers['x-ordermill-first-failed-at'], now),
-    ...(earlier === undefined ? {} : { earlierFailedAt: pastTimeOf(earlier, now) }),
-    ...route,
-  };
-};
+/** With `routingKeyOf`, the route under which a message was first published. */
+const exchangeOf = ({ fields, properties }: ConsumeMessage): string =>
+  textOf(properties.headers?.['x-ordermill-exchange'], fields.exchange);
+
+const routingKeyOf = ({ fields, properties }: ConsumeMessage): string =>
+  textOf(properties.headers?.['x-ordermill-routing-key'], fields.routingKey);
 
 /** By default, RabbitMQ closes a channel whose message is not acknowledged within 30 minutes. */
 const longestInFlightMs = 20 * 60_000;
-export const toMessage = (message: ConsumeMessage): Message => {
+/** Reads a message with the failures that its headers state. Any publisher may have written the headers. */
+export const toMessage = (message: ConsumeMessage, now = new Date()): Message => {
   const { content: body, fields, properties } = message;
-  const {
-    failedDeliveries,
-    firstFailedAt,
-    earlierAttempts: tries,
-    earlierFailedAt,
-    exchange,
-    routingKey,
-  } = historyOf(message, new Date());
-  // A dead letter that a shovel has moved back has its own id.
-  const letterId: unknown = properties.headers?.['x-ordermill-redriven'] ?? properties.headers?.['x-ordermill-letter-id'];
-  const letter = typeof letterId === 'string' && isUuid(letterId) ? { letterId: letterId.toLowerCase() } : undefined;
-  // Only a message that was a dead letter before has earlier failures.
-  const earlier = (earlierFailedAt ?? letter) && { tries, firstFailedAt: earlierFailedAt ?? firstFailedAt, ...letter };
-  const envelope = { exchange, routingKey, properties };
-  const attempts = countOf(properties.headers?.[attemptsHeader], highestAttempts);
+  const headers: Headers = properties.headers ?? {};
+  // Only a dead letter has both headers, so somebody has moved one back, for example with a shovel. It starts over, as after a
+  // redrive.
+  const isMovedBack = headers['x-ordermill-reason'] !== undefined && headers['x-ordermill-failed-at'] !== undefined;
+  const attempts = countOf(headers[attemptsHeader], highestAttempts);
   return {
     body,
-    failedDeliveries,
+    failedDeliveries: isMovedBack ? 0 : countOf(headers['x-ordermill-rounds']),
     ...(attempts > 0 && { attempts }),
-    firstFailedAt,
+    firstFailedAt: isMovedBack ? now : pastTimeOf(headers['x-ordermill-first-failed-at'], now),
     redelivered: fields.redelivered,
     releaseAt: performance.now() + longestInFlightMs,
-    envelope,
-    earlier,
+    envelope: { exchange: exchangeOf(message), routingKey: routingKeyOf(message), properties },
+    earlier: readEarlierFailures(headers, isMovedBack, now),
+  };
+};
+
+/** Only a message that was a dead letter before has earlier failures. */
+const readEarlierFailures = (headers: Headers, isMovedBack: boolean, now: Date): EarlierFailures | undefined => {
+  // A dead letter that a shovel has moved back has its own id.
+  const letterId = headers['x-ordermill-redriven'] ?? headers['x-ordermill-letter-id'];
+  const letter = typeof letterId === 'string' && isUuid(letterId) ? { letterId: letterId.toLowerCase() } : undefined;
+  const failedAt = headers['x-ordermill-earlier-failed-at'];
+  if (!isMovedBack && !letter && failedAt === undefined) return undefined;
+  return {
+    tries: countOf(isMovedBack ? headers['x-ordermill-tries'] : headers['x-ordermill-earlier-tries']),
+    firstFailedAt: pastTimeOf(failedAt ?? headers['x-ordermill-first-failed-at'], now),
+    ...letter,
   };
 };
 
@@ -184,41 +157,31 @@ export const toMessage = (message: ConsumeMessage): Message => {
 export const isCopy = ({ properties: { headers } }: ConsumeMessage): boolean =>
   headers !== undefined && ('x-ordermill-first-failed-at' in headers || 'x-ordermill-earlier-failed-at' in headers);
 
-/** The reverse of `toMessage`. */
-export const toHistory = ({ failedDeliveries, firstFailedAt = new Date(), earlier, envelope }: Message): History => ({
-  failedDeliveries,
-  firstFailedAt,
-  earlierAttempts: earlier?.tries ?? 0,
-  ...(earlier && { earlierFailedAt: earlier.firstFailedAt }),
-  exchange: envelope?.exchange ?? '',
-  routingKey: envelope?.routingKey ?? '',
-});
-
 /** The headers of a message that is waiting for a retry. */
 export const retryHeaders = (
-  { failedDeliveries, earlierAttempts, firstFailedAt, earlierFailedAt, exchange, routingKey }: History,
+  { failedDeliveries, firstFailedAt = new Date(), earlier, envelope }: Message,
   { error }: Failure,
   uncounted = false,
 ): Headers => ({
   'x-ordermill-rounds': uncounted ? failedDeliveries : failedDeliveries + 1,
-  'x-ordermill-earlier-tries': earlierAttempts,
+  'x-ordermill-earlier-tries': earlier?.tries ?? 0,
   'x-ordermill-error': shortenToBytes(error, maxBytes.error),
   'x-ordermill-first-failed-at': firstFailedAt.toISOString(),
-  ...(earlierFailedAt === undefined ? {} : { 'x-ordermill-earlier-failed-at': earlierFailedAt.toISOString() }),
-  'x-ordermill-exchange': exchange,
-  'x-ordermill-routing-key': routingKey,
+  ...(earlier && { 'x-ordermill-earlier-failed-at': earlier.firstFailedAt.toISOString() }),
+  'x-ordermill-exchange': envelope?.exchange ?? '',
+  'x-ordermill-routing-key': envelope?.routingKey ?? '',
 });
 
 /** The headers of `retryHeaders`, and the number of attempts if any have failed. */
 export const buildRetryHeaders = (message: Message, retry: Extract<Failed, { type: 'retry' }>): Headers => {
   const attempts = attemptsAfter(message, retry);
-  return { ...retryHeaders(toHistory(message), retry.failure, retry.uncounted), ...(attempts && { [attemptsHeader]: attempts }) };
+  return { ...retryHeaders(message, retry.failure, retry.uncounted), ...(attempts && { [attemptsHeader]: attempts }) };
 };
 
 /** Headers of a dead letter. `origin` is the queue to which a redrive returns it. */
-export const deadLetterHeaders = (history: History, failure: Failure, origin: string, now: Date): Headers => ({
-  ...retryHeaders(history, failure),
-  'x-ordermill-first-failed-at': (history.earlierFailedAt ?? history.firstFailedAt).toISOString(),
+export const deadLetterHeaders = (message: Message, failure: Failure, origin: string, now: Date): Headers => ({
+  ...retryHeaders(message, failure),
+  ...(message.earlier && { 'x-ordermill-first-failed-at': message.earlier.firstFailedAt.toISOString() }),
   'x-ordermill-letter-id': failure.letterId ?? newId(),
   ...(failure.event && {
     'x-ordermill-event-id': truncate(failure.event.id, maxBytes.error),
@@ -228,20 +191,17 @@ export const deadLetterHeaders = (history: History, failure: Failure, origin: st
   ...(failure.event?.source && { 'x-ordermill-event-source': truncate(failure.event.source, maxBytes.error) }),
   'x-ordermill-reason': failure.reason,
   'x-ordermill-stack': shortenStack(failure.stack, failure.error, maxBytes.stack),
-  'x-ordermill-tries': history.earlierAttempts + failure.tries,
+  'x-ordermill-tries': (message.earlier?.tries ?? 0) + failure.tries,
   'x-ordermill-origin': origin,
   'x-ordermill-failed-at': now.toISOString(),
 });
 
 /** Headers of a redriven message: the retry policy starts over, but the earlier tries, the first failure and the sender's headers are kept. */
-export const redriveHeaders = (message: ConsumeMessage, { tries, firstFailedAt, letterId }: EarlierFailures): Headers => {
-  const { exchange, routingKey } = historyOf(message, new Date());
-  return {
-    ...senderHeaders(message.properties),
-    ...(letterId !== undefined && { 'x-ordermill-redriven': letterId }),
-    'x-ordermill-earlier-tries': tries,
-    'x-ordermill-earlier-failed-at': firstFailedAt.toISOString(),
-    'x-ordermill-exchange': exchange,
-    'x-ordermill-routing-key': routingKey,
-  };
-};
+export const redriveHeaders = (message: ConsumeMessage, { tries, firstFailedAt, letterId }: EarlierFailures): Headers => ({
+  ...senderHeaders(message.properties),
+  ...(letterId !== undefined && { 'x-ordermill-redriven': letterId }),
+  'x-ordermill-earlier-tries': tries,
+  'x-ordermill-earlier-failed-at': firstFailedAt.toISOString(),
+  'x-ordermill-exchange': exchangeOf(message),
+  'x-ordermill-routing-key': routingKeyOf(message),
+});

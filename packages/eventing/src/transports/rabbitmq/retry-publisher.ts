@@ -4,7 +4,7 @@ import { RefusedCopies } from '../../engine/refused-copies.js';
 import { withRootCause } from '../../queue/stored-messages.js';
 import type { Declaration } from './declaration.js';
 import type { Delivery, DeliveryChannel } from './delivery-channel.js';
-import { buildRetryHeaders, copyTo, deadLetterHeaders, toHistory } from './messages.js';
+import { buildRetryHeaders, copyTo, deadLetterHeaders } from './messages.js';
 import { type Publication, type Publisher, Unroutable } from './publisher.js';
 
 type Retry = Extract<Failed, { type: 'retry' }>;
@@ -85,7 +85,7 @@ export class RetryPublisher {
         return copyTo(retryQueue(tier), message, buildRetryHeaders(message, destination.retry), ms);
       }
       case 'dead-letter-queue':
-        return copyTo(deadLetters, message, deadLetterHeaders(toHistory(message), destination.failure, queue, new Date()));
+        return copyTo(deadLetters, message, deadLetterHeaders(message, destination.failure, queue, new Date()));
       case 'own-queue':
         return copyTo(queue, message, buildRetryHeaders(message, destination.retry));
     }

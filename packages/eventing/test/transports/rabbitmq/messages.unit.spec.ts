@@ -2,18 +2,22 @@ import { inspect } from 'node:util';
 import type { ConsumeMessage } from 'amqplib';
 import { expect } from 'chai';
 import fc from 'fast-check';
-import { deadLetterHeaders, historyOf, redriveHeaders, retryHeaders } from '../../../src/transports/rabbitmq/messages.js';
+import { deadLetterHeaders, redriveHeaders, retryHeaders, toMessage } from '../../../src/transports/rabbitmq/messages.js';
 
 const now = new Date('2030-01-02T03:04:05.678Z');
 const fields = { exchange: 'ordermill.events', routingKey: 'order.created' };
 const message = (headers?: object): ConsumeMessage => ({ fields, properties: { headers } }) as unknown as ConsumeMessage;
 const failure = { reason: 'exhausted', error: 'Error: no', stack: 'at home', tries: 3 } as const;
 
+const historyOf = (delivered: ConsumeMessage, at: Date) => {
+  const { failedDeliveries, firstFailedAt, earlier, envelope } = toMessage(delivered, at);
+  return { failedDeliveries, firstFailedAt, earlier, exchange: envelope?.exchange, routingKey: envelope?.routingKey };
+};
+
 describe('Headers of a message', () => {
   it('record the first failure', () => {
-    const history = historyOf(message(), now);
-    expect(history).to.deep.equal({ failedDeliveries: 0, earlierAttempts: 0, firstFailedAt: now, ...fields });
-    expect(retryHeaders(history, failure)).to.deep.equal({
+    expect(historyOf(message(), now)).to.deep.equal({ failedDeliveries: 0, earlier: undefined, firstFailedAt: now, ...fields });
+    expect(retryHeaders(toMessage(message(), now), failure)).to.deep.equal({
       'x-ordermill-rounds': 1,
       'x-ordermill-earlier-tries': 0,
       'x-ordermill-error': 'Error: no',
@@ -25,15 +29,12 @@ describe('Headers of a message', () => {
 
   it('keep the first failure in later deliveries', () => {
     const later = new Date(now.getTime() + 1_000);
-    const again = historyOf(
-      {
-        ...message(retryHeaders(historyOf(message(), now), failure)),
-        fields: { exchange: '', routingKey: 'ordermill.order' },
-      } as never,
-      later,
-    );
-    expect(again).to.deep.equal({ failedDeliveries: 1, earlierAttempts: 0, firstFailedAt: now, ...fields });
-    expect(deadLetterHeaders(again, failure, 'ordermill.order', later)).to.include({
+    const again = {
+      ...message(retryHeaders(toMessage(message(), now), failure)),
+      fields: { exchange: '', routingKey: 'ordermill.order' },
+    } as never;
+    expect(historyOf(again, later)).to.deep.equal({ failedDeliveries: 1, earlier: undefined, firstFailedAt: now, ...fields });
+    expect(deadLetterHeaders(toMessage(again, later), failure, 'ordermill.order', later)).to.include({
       'x-ordermill-rounds': 2,
       'x-ordermill-reason': 'exhausted',
       'x-ordermill-stack': 'at home',
@@ -45,8 +46,8 @@ describe('Headers of a message', () => {
   });
 
   it('keep count and time after a delivery that does not count as a try', () => {
-    const history = historyOf(message({ 'x-ordermill-rounds': 2, 'x-ordermill-first-failed-at': '2030-01-01T00:00:00Z' }), now);
-    expect(retryHeaders(history, failure, true)).to.include({
+    const read = toMessage(message({ 'x-ordermill-rounds': 2, 'x-ordermill-first-failed-at': '2030-01-01T00:00:00Z' }), now);
+    expect(retryHeaders(read, failure, true)).to.include({
       'x-ordermill-rounds': 2,
       'x-ordermill-first-failed-at': '2030-01-01T00:00:00.000Z',
     });
@@ -59,15 +60,14 @@ describe('Headers of a message', () => {
 
   it('reset the failed deliveries after a redrive, and keep the first failure and the count of tries', () => {
     const firstFailedAt = new Date('2020-01-02T03:04:05.678Z');
-    const redriven = historyOf(message(redriveHeaders(message(), { tries: 12, firstFailedAt })), now);
-    expect(redriven).to.deep.equal({
+    const redriven = message(redriveHeaders(message(), { tries: 12, firstFailedAt }));
+    expect(historyOf(redriven, now)).to.deep.equal({
       failedDeliveries: 0,
-      earlierAttempts: 12,
       firstFailedAt: now,
-      earlierFailedAt: firstFailedAt,
+      earlier: { tries: 12, firstFailedAt },
       ...fields,
     });
-    const retried = historyOf(message(retryHeaders(redriven, failure)), new Date());
+    const retried = toMessage(message(retryHeaders(toMessage(redriven, now), failure)));
     expect(deadLetterHeaders(retried, failure, 'ordermill.order', new Date())).to.include({
       'x-ordermill-tries': 15,
       'x-ordermill-first-failed-at': firstFailedAt.toISOString(),
@@ -76,9 +76,10 @@ describe('Headers of a message', () => {
 
   it('treat a dead letter that was moved back with its headers like a redriven one', () => {
     const firstFailedAt = new Date('2020-01-02T03:04:05.678Z');
-    const history = { ...fields, failedDeliveries: 3, earlierAttempts: 9, firstFailedAt };
-    const moved = message(deadLetterHeaders(history, failure, 'ordermill.order', now));
-    const redriven = message(redriveHeaders(message(), { tries: 12, firstFailedAt }));
+    const letterId = '0190c3a2-7b1e-7000-8000-000000000001';
+    const failed = { ...toMessage(message(), now), failedDeliveries: 3, earlier: { tries: 9, firstFailedAt } };
+    const moved = message(deadLetterHeaders(failed, { ...failure, letterId }, 'ordermill.order', now));
+    const redriven = message(redriveHeaders(message(), { tries: 12, firstFailedAt, letterId }));
     expect(historyOf(moved, now)).to.deep.equal(historyOf(redriven, now));
   });
 
@@ -101,7 +102,7 @@ describe('Headers of a message', () => {
     fc.assert(
       fc.property(anyHeaders, long, long, (written, error, stack) => {
         const headers = Object.fromEntries(Object.entries(written).map(([name, value]) => [`x-ordermill-${name}`, value]));
-        const copy = deadLetterHeaders(historyOf(message(headers), now), { ...failure, error, stack }, 'ordermill.order', now);
+        const copy = deadLetterHeaders(toMessage(message(headers), now), { ...failure, error, stack }, 'ordermill.order', now);
         for (const value of Object.values(copy)) expect(typeof value).to.be.oneOf(['string', 'number']);
         expect(Buffer.byteLength(JSON.stringify(copy))).to.be.below(80_000);
         expect(Buffer.byteLength(String(copy['x-ordermill-error']))).to.be.at.most(2_048);
