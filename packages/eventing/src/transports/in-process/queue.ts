@@ -1,5 +1,7 @@
-import type { EarlierFailures, Envelope, Message, Retry } from '../../core/ports.js';
+import type { EarlierFailures, Envelope, Failed, Message, Retry } from '../../core/ports.js';
 import { matchesTopic } from '../../core/topics.js';
+import { attemptsAfter } from '../../engine/attempt-counts.js';
+import { withRootCause } from '../../queue/stored-messages.js';
 
 /** A message in memory. It is settled when it is handled or dead-lettered, or when no consumer is left. */
 export interface Delivery extends Message {
@@ -108,14 +110,16 @@ export class InProcessQueue {
     for (const taker of takers) taker.notify();
   }
 
-  /** Delivers a failed message again after `ms` milliseconds. `tier` is that delay without its jitter. */
-  retry(delivery: Delivery, ms: number, uncounted = false, error = '', attempts = delivery.attempts, tier = ms): void {
+  /** Delivers a failed message again after its delay. */
+  retry(delivery: Delivery, outcome: Extract<Failed, { type: 'retry' }>): void {
+    const { delay, uncounted, failure } = outcome;
+    const attempts = attemptsAfter(delivery, outcome);
     const { firstFailedAt = new Date() } = delivery;
     const message = { ...delivery, failedDeliveries: delivery.failedDeliveries + (uncounted ? 0 : 1), attempts, firstFailedAt };
-    const sinceFirstFailure = Date.now() + ms - firstFailedAt.getTime();
+    const sinceFirstFailure = Date.now() + delay.ms - firstFailedAt.getTime();
     // An uncounted retry stays in memory, because its delay is short and its cause may be that the database is down.
-    const isLong = !uncounted && (tier > maxMsInMemory.delay || sinceFirstFailure > maxMsInMemory.sinceFirstFailure);
-    this.delay({ message, error, dueAt: performance.now() + ms, isLong }, ms);
+    const isLong = !uncounted && (delay.tier > maxMsInMemory.delay || sinceFirstFailure > maxMsInMemory.sinceFirstFailure);
+    this.delay({ message, error: withRootCause(failure), dueAt: performance.now() + delay.ms, isLong }, delay.ms);
   }
 
   /** If `store` rejects, the messages keep waiting in memory. */

@@ -2,9 +2,7 @@ import { AsyncResource } from 'node:async_hooks';
 import { setMaxListeners } from 'node:events';
 import { pauseBefore, pausedFor } from '../../core/background.js';
 import type { DeadLetterStore, Failure, Message, Outcome, Problem, Receiver, Retry, Subscription } from '../../core/ports.js';
-import { attemptsAfter } from '../../engine/attempt-counts.js';
 import { RefusedCopies } from '../../engine/refused-copies.js';
-import { withRootCause } from '../../queue/stored-messages.js';
 import type { Delivery, InProcessQueue, QueueListener } from './queue.js';
 
 interface ReceiverOptions {
@@ -117,17 +115,7 @@ export class InProcessReceiver implements Receiver, QueueListener {
 
   private async settle(delivery: Delivery, outcome: Outcome | undefined): Promise<void> {
     if (outcome?.type === 'done') delivery.resolve();
-    if (outcome?.type === 'retry') {
-      const { delay, uncounted, failure } = outcome;
-      this.options.queue.retry(
-        delivery,
-        delay.ms,
-        uncounted,
-        withRootCause(failure),
-        attemptsAfter(delivery, outcome),
-        delay.tier,
-      );
-    }
+    if (outcome?.type === 'retry') this.options.queue.retry(delivery, outcome);
     if (outcome?.type === 'park') await this.deadLetterOrRequeue(delivery, outcome.failure);
   }
 
