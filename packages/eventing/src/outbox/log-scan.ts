@@ -131,7 +131,7 @@ export const beforeNew = async (
  * `offset 0`, it would sum again for each row.
  */
 export const pageAt = (positions: string): string => `
-  select transaction_id::text as transaction_id, position::text as position, internal::integer as internal, ${eventColumns}
+  select transaction_id::text as transaction_id, position::text as position, ${eventColumns}
   from eventing.event_log where position = any (${positions}) and coalesce(position <= (
     select position from (
       select position, sum(${sizeOf('data')} + ${sizeOf('metadata')}) over (order by position rows unbounded preceding) as bytes

@@ -27,8 +27,6 @@ export interface ServiceLog {
 }
 
 export interface LogEntry extends LogPlace {
-  /** Not published. */
-  readonly internal: boolean;
   readonly event: CloudEvent;
   /** The size of its data and metadata as JSON. */
   readonly bytes: number;
@@ -82,7 +80,6 @@ interface Row extends EventRow {
   readonly transaction_id: string;
   /** Null when there is no entry. */
   readonly position: string | null;
-  readonly internal: number | string;
 }
 
 /**
@@ -166,7 +163,6 @@ const selectPage = ({ service, after, limit, skipsInternal = false, also, beside
 const toEntry = (row: Row, position: string): LogEntry => ({
   transactionId: row.transaction_id,
   position,
-  internal: Number(row.internal) === 1,
   event: toCloudEvent(row),
   bytes: row.data.length + row.metadata.length,
 });
