@@ -47,6 +47,11 @@ export interface DatabaseClient<Tx = unknown> extends Queryable {
   openConnection?(events: ConnectionEvents): OwnConnection;
 }
 
+/** An adapter that keeps the plan of a transaction's first statement, although its `tx` is not the connection. */
+export interface WithConnections<Tx> {
+  connectionOf?(tx: Tx): object | undefined;
+}
+
 /** Hints that the library passes to `transaction`. An adapter may ignore them. */
 export interface TransactionOptions {
   /** If true, `work` begins by awaiting a `queryIn`, so you may send BEGIN together with that statement. */
@@ -209,6 +214,10 @@ export const withDeadlines = (database: Queryable, limitMs = longestStatementMs)
     });
   },
 });
+
+/** Runs a statement whose only column is JSON as text, which every client returns unchanged, and parses each row. */
+export const queryJson = async <Row>(database: Queryable, statement: Statement): Promise<Row[]> =>
+  (await database.query<Record<string, string>>(statement)).map((row) => JSON.parse(String(Object.values(row)[0])) as Row);
 
 /** Once `signal` aborts, pending and new statements reject and free their connections, so that a blocked database cannot hold up a stop. */
 export const untilAborted = (database: Queryable, signal: AbortSignal): Queryable => {

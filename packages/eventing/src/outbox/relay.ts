@@ -29,11 +29,6 @@ export interface RelayOptions {
   readonly onError?: (error: unknown) => void;
 }
 
-export interface RelayStatus extends Backlog {
-  /** Whether this process publishes. */
-  readonly isLeader: boolean;
-}
-
 const always = (): Promise<boolean> => Promise.resolve(true);
 
 const milliseconds = { leadRetry: 1_000, standBack: 2_000, poll: 50, drain: leaseMs + 250, stalled: 30_000 };
@@ -93,7 +88,8 @@ export class Relay {
     await this.running;
   }
 
-  async status(): Promise<RelayStatus> {
+  /** `isLeader` says whether this process publishes. */
+  async status(): Promise<Backlog & { readonly isLeader: boolean }> {
     const { database, service } = this.options.log;
     return { ...(await readRelayStatus(database, service)), isLeader: this.isLeader };
   }

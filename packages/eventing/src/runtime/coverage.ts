@@ -3,6 +3,7 @@
 //
 // Services can have separate databases, so each instance also stores the subscriptions of the other services in its process. They
 // are in the JSON column `schedules` of eventing.instances, under a key that no consumer can have as its name.
+import { queryJson } from '../core/database-client.js';
 import type { Problem } from '../core/ports.js';
 import { matchesTopic } from '../core/topics.js';
 import type { LogPage } from '../outbox/log.js';
@@ -104,12 +105,11 @@ export class Coverage {
     if (performance.now() - this.readAt > outageMs && this.listBlocking(this.bus.listSubscriptions()).length > 0)
       this.outageGraceEndsAt = performance.now() + 2 * heartbeatMs;
     const awaited = performance.now() < this.outageGraceEndsAt ? this.others.map(({ id }) => id) : [];
-    const rows = await log.database.query<{ instance: string }>({
+    this.others = await queryJson<OtherInstance>(log.database, {
       name: 'read-other-instances',
       text: readOthers,
       values: [namespace, this.instanceId(), thisProcess, JSON.stringify(awaited), String(this.builtInServices)],
     });
-    this.others = rows.map(({ instance }) => JSON.parse(instance) as OtherInstance);
     this.readAt = performance.now();
     this.readFor = undefined;
   }

@@ -28,7 +28,7 @@ import { announceSubscriptions, Presence, type PresenceOptions } from './presenc
 import { ProblemReporter } from './problem-reporter.js';
 import { Routes } from './routes.js';
 
-export interface RuntimeOptions extends Pick<RuntimeContext, 'log' | 'namespace'> {
+export interface RuntimeOptions extends Pick<RuntimeContext, 'log' | 'namespace' | 'offsetMs'> {
   /** The caller closes it after `drain`. Undefined when all queues are in the database. */
   readonly bus: EventBus | undefined;
   /** Fills the queues in the database. */
@@ -47,8 +47,6 @@ export interface RuntimeOptions extends Pick<RuntimeContext, 'log' | 'namespace'
   readonly timers?: Pick<TimersOptions, 'inbox' | 'begin' | 'handle' | 'isSlow'> | undefined;
   /** The retries of timers. */
   readonly policy: RetryPolicy;
-  /** How far tests have moved the time. */
-  readonly offsetMs: () => number;
   readonly inboxMs: number;
   /** More rows to delete. */
   readonly expiries: readonly Expiry[];

@@ -1,6 +1,7 @@
 import { withDeadline } from '../core/background.js';
 import type { Problem, RetryPolicy } from '../core/ports.js';
 import { isError } from '../core/realms.js';
+import { toMessage } from '../core/thrown.js';
 import type { ServiceLog } from '../outbox/log.js';
 import { readRelayProblems, readRelayStatus } from '../outbox/relay-status.js';
 import { readOldTransactionProblems } from '../postgres/old-transactions.js';
@@ -79,14 +80,12 @@ const unavailable = (reason: string): readonly Problem[] => [
   { code: 'database_unavailable', message: `The database cannot be read: ${reason}` },
 ];
 
-const messageOf = (error: unknown): string => (isError(error) ? error.message : String(error));
-
 /** `explainMissingSchema` always throws: a new error if the schema is incomplete, and otherwise the error that it was given. */
 const explain = (error: unknown): readonly Problem[] => {
   try {
     return explainMissingSchema(error);
   } catch (explained) {
-    if (explained !== error) return [{ code: 'schema_incomplete', message: messageOf(explained) }];
-    return unavailable(messageOf(isError(error) ? (error.cause ?? error) : error));
+    if (explained !== error) return [{ code: 'schema_incomplete', message: toMessage(explained) }];
+    return unavailable(toMessage(isError(error) ? (error.cause ?? error) : error));
   }
 };

@@ -4,10 +4,7 @@ import { readInstances } from '../postgres/instances.js';
 import { countWaiting } from '../queue/counts.js';
 import { type Queue, readQueues } from '../transports/postgres/queues.js';
 
-export interface ListedConsumer {
-  readonly consumer: string;
-  readonly namespace: string;
-  readonly patterns: readonly string[];
+export interface ListedConsumer extends Pick<Queue, 'consumer' | 'namespace' | 'patterns'> {
   readonly ordered: boolean;
   readonly broker: 'postgres' | 'rabbitmq';
   /** Instances that run it now. */

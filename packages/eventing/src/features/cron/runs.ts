@@ -1,5 +1,5 @@
 import { encodeEvent } from '../../core/codec.js';
-import type { Queryable } from '../../core/database-client.js';
+import { type Queryable, queryJson } from '../../core/database-client.js';
 import { dataSchemaOf, scheduleSource } from '../../core/event.js';
 import { isUnclaimed, millisecondsOf, uuidOf } from '../../postgres/sql.js';
 import { type QueueTable, usualClaimMs } from '../../queue/table.js';
@@ -65,7 +65,7 @@ export const planRuns = async (
   { database, consumer, names, offsetMs, onUnreadable }: PlanningOptions,
   limit: number,
 ): Promise<number> => {
-  const rows = await database.query<{ found: string }>({
+  const rows = await queryJson<Found>(database, {
     text: `select json_build_object('name', name, 'version', xmin::text, 'pattern', pattern, 'timeZone', time_zone, 'missed', missed,
              'hasRuns', cardinality(runs) > 0, 'due', ${millisecondsOf(dueAt)}, 'now', floor(extract(epoch from now()) * 1000))::text as found
            from eventing.schedules where consumer = $1::text and ${hasNameIn('$2')} and ${isUnclaimed} and isfinite(${dueAt})
@@ -75,7 +75,7 @@ export const planRuns = async (
   const plans: object[] = [];
   let nextMs = Infinity;
   let dueSchedules = 0;
-  for (const found of rows.map((row) => JSON.parse(row.found) as Found)) {
+  for (const found of rows) {
     const { name, version, due, now } = found;
     try {
       const needsPlan = due <= now && !found.hasRuns;

@@ -1,4 +1,4 @@
-import type { Queryable } from '../../core/database-client.js';
+import { type Queryable, queryJson } from '../../core/database-client.js';
 import type { Expiry } from '../../outbox/retention.js';
 import { isAlive } from '../../postgres/instances.js';
 import { isoTextOf, isUnclaimed, literalOf, millisecondsOf } from '../../postgres/sql.js';
@@ -122,8 +122,8 @@ export const addRun = (database: Queryable, consumer: string, name: string, time
   ]);
 
 /** At most 1,000 schedules, by consumer and name. By default those of all services. */
-export const listSchedules = async (database: Queryable, service?: string): Promise<readonly StoredSchedule[]> => {
-  const rows = await database.query<{ schedule: string }>({
+export const listSchedules = (database: Queryable, service?: string): Promise<readonly StoredSchedule[]> =>
+  queryJson(database, {
     text: `select json_build_object('service', service, 'consumer', consumer, 'name', name, 'pattern', pattern, 'timeZone', time_zone,
              'missed', missed,
              'state', case when not ${isUnclaimed} then 'running' when not ${isDeclared} then 'dormant' when ${dueAt} <= now() then 'due'
@@ -134,8 +134,6 @@ export const listSchedules = async (database: Queryable, service?: string): Prom
            from eventing.schedules where service = coalesce($1::text, service) order by consumer, name limit 1000`,
     values: [service ?? null],
   });
-  return rows.map(({ schedule }) => JSON.parse(schedule) as StoredSchedule);
-};
 
 /**
  * Adds a run that is planned for now, after any run in progress. If a run is already waiting, that run skips its delay instead.

@@ -1,6 +1,6 @@
 import { anything, consumerName, dayMs, onlyFields, wholeNumber } from '../../core/checks.js';
 import { inChunks } from '../../core/collections.js';
-import { type DatabaseClient, isOpen, type Queryable, writeIn } from '../../core/database-client.js';
+import { type DatabaseClient, isOpen, type Queryable, queryJson, writeIn } from '../../core/database-client.js';
 import { withoutErrorName } from '../../core/errors.js';
 import { checkText, InvalidValue } from '../../core/validation.js';
 import { withoutRootCause } from '../../queue/stored-messages.js';
@@ -136,10 +136,8 @@ const jobsPerStatement = 200;
 
 export const readJobs = async (database: Queryable, reads: readonly JobRead[]): Promise<readonly StoredJob[]> => {
   const found: StoredJob[] = [];
-  for (const chunk of inChunks(reads, () => 1, jobsPerStatement)) {
-    const rows = await database.query<{ stored: string }>({ text: readStatement, values: [JSON.stringify(chunk)] });
-    found.push(...rows.map(({ stored }) => JSON.parse(stored) as StoredJob));
-  }
+  for (const chunk of inChunks(reads, () => 1, jobsPerStatement))
+    found.push(...(await queryJson<StoredJob>(database, { text: readStatement, values: [JSON.stringify(chunk)] })));
   return found;
 };
 

@@ -59,12 +59,7 @@ export const readNewPublishedMark = async (
   const mark = (await readStoredRelay(database, service)).checkpoint.last;
   if (mark.newest !== known.newest) return mark;
   // The highest position is unchanged, but a row with a lower position may have committed since.
-  const beforeLateRows = await beforeNew(database, {
-    service,
-    mark: known,
-    next: await readMark(database),
-    shouldContinue: () => true,
-  });
+  const beforeLateRows = await findPositionBeforeNew(database, service, known);
   return beforeLateRows === known.newest ? undefined : mark;
 };
 
@@ -107,13 +102,16 @@ export const readPublishedKeys = async (
   return { events, reached: pageEnd === next.newest ? checkpointAt(next) : { last, next, position: pageEnd } };
 };
 
+const findPositionBeforeNew = async (database: Queryable, service: string, mark: LogMark): Promise<string | undefined> =>
+  beforeNew(database, { service, mark, next: await readMark(database), shouldContinue: () => true });
+
 const isSameMark = (one: LogMark, other: LogMark): boolean => one.snapshot === other.snapshot && one.newest === other.newest;
 
 /** Opens a new window, with `position` before its first row. The result has no `next` if there is nothing to read. */
 const beginRead = async (database: Queryable, { service, after: { last }, upTo }: KeyQuery): Promise<Checkpoint> => {
   const next = upTo ?? (await readStoredRelay(database, service)).checkpoint.last;
   if (isSameMark(next, last)) return checkpointAt(last);
-  const position = await beforeNew(database, { service, mark: last, next: await readMark(database), shouldContinue: () => true });
+  const position = await findPositionBeforeNew(database, service, last);
   return position === undefined ? checkpointAt(last) : { last, next, position };
 };
 

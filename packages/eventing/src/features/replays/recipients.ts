@@ -1,9 +1,10 @@
-import type { Queryable } from '../../core/database-client.js';
+import { type Queryable, queryJson } from '../../core/database-client.js';
 import type { CloudEvent } from '../../core/event.js';
-import type { ConsumerQueue, EventBus } from '../../core/ports.js';
+import type { ConsumerQueue } from '../../core/ports.js';
 import { matchesTopic } from '../../core/topics.js';
 import { InvalidOption } from '../../core/validation.js';
 import { countWaiting } from '../../queue/counts.js';
+import type { RuntimeContext } from '../../runtime/parts.js';
 import type { PostgresBus } from '../../transports/postgres/bus.js';
 import type { RoutedMessage } from '../../transports/routed-message.js';
 
@@ -22,8 +23,8 @@ export interface Recipient {
 }
 
 /** The consumers that have run with this database, or have a queue in it. By default all. */
-export const listRecipients = async (database: Queryable, only?: string): Promise<readonly Recipient[]> => {
-  const rows = await database.query<{ recipient: string }>({
+export const listRecipients = (database: Queryable, only?: string): Promise<readonly Recipient[]> =>
+  queryJson(database, {
     text: `select json_build_object('consumer', consumer, 'namespace', coalesce(consumers.namespace, queues.namespace),
                'patterns', coalesce(nullif(consumers.patterns, '[]'), to_jsonb(queues.patterns), '[]'), 'exchange', exchange, 'inboxMs', inbox_ms,
                'queue', case when queues.id is not null then json_build_object('ordered', queues.ordered, 'hasBroker', has_broker) end
@@ -32,8 +33,6 @@ export const listRecipients = async (database: Queryable, only?: string): Promis
            where consumer = coalesce($1::text, consumer) order by consumer limit 5000`,
     values: [only ?? null],
   });
-  return rows.map(({ recipient }) => JSON.parse(recipient) as Recipient);
-};
 
 export const unknownConsumer = (name: string, known: readonly Recipient[]): InvalidOption => {
   const names = known.slice(0, 50).map(({ consumer }) => consumer);
@@ -69,13 +68,8 @@ export interface Route {
 }
 
 /** What a service can send messages through. */
-export interface Sender {
+export interface Sender extends Pick<RuntimeContext, 'namespace' | 'bus' | 'tables'> {
   readonly database: Queryable;
-  readonly namespace: string;
-  /** Undefined when all queues are in the database. */
-  readonly bus: EventBus | undefined;
-  /** Fills the queues in the database. */
-  readonly tables?: PostgresBus | undefined;
 }
 
 type RouteSearch =

@@ -1,7 +1,7 @@
 import type { Queryable } from '../../core/database-client.js';
 import type { CloudEvent } from '../../core/event.js';
 import { readMark } from '../../outbox/log-mark.js';
-import { maxScanned, pageAt } from '../../outbox/log-scan.js';
+import { edgeAfter, maxScanned, pageAt } from '../../outbox/log-scan.js';
 import { type EventRow, toCloudEvent } from '../../outbox/outbox.js';
 import { isoTextOf } from '../../postgres/sql.js';
 import type { ReplayPlan } from './replay-rows.js';
@@ -27,8 +27,7 @@ const selectSurvey = `
     select position, service, internal, time, type from eventing.event_log
     where position > $1::text::bigint order by position limit (select ${maxScanned}))
   select count(*)::integer as count, (min(position) - 1)::text as first, max(position)::text as last, ${isoTextOf('min(time)')} as oldest,
-    (select position::text from eventing.event_log
-     where position > $1::text::bigint order by event_log.position offset (select ${maxScanned - 1}) limit 1) as edge,
+    ${edgeAfter('$1')}::text as edge,
     (select ${isoTextOf('until')} from eventing.deleted_events
      where service = $3::text and until >= $4::text::timestamptz) as deleted
   from scanned
@@ -73,9 +72,7 @@ const selectPage = `
       order by position limit $6::integer) as positions
     offset 0)
   select entry.*,
-    case when cardinality(positions) = 0 then (
-      select position::text from eventing.event_log
-      where position > $1::text::bigint order by event_log.position offset (select ${maxScanned - 1}) limit 1) end as edge
+    case when cardinality(positions) = 0 then ${edgeAfter('$1')}::text end as edge
   from page left join lateral (${pageAt('positions')}) entry on true
   order by entry.position::bigint`;
 

@@ -1,4 +1,4 @@
-import type { Queryable } from '../../core/database-client.js';
+import { type Queryable, queryJson } from '../../core/database-client.js';
 import { isUuid } from '../../core/event.js';
 import { after, isoTextOf, isUnclaimed, type Parameter, statementOf, storable } from '../../postgres/sql.js';
 
@@ -51,8 +51,8 @@ const fields = `'id', id, 'service', service, 'to', consumer, 'types', types, 's
   'sent', sent, 'error', error, 'actor', actor, 'createdAt', ${isoTextOf('created_at')}, 'finishedAt', ${isoTextOf('finished_at')}`;
 const asJson = `json_build_object(${fields})::text as replay`;
 
-const read = async <Row = Replay>(database: Queryable, build: (parameter: Parameter) => string): Promise<readonly Row[]> =>
-  (await database.query<{ replay: string }>(statementOf(build))).map(({ replay }) => JSON.parse(replay) as Row);
+const read = <Row = Replay>(database: Queryable, build: (parameter: Parameter) => string): Promise<readonly Row[]> =>
+  queryJson(database, statementOf(build));
 
 /** SQL. TypeORM returns the rows of an update in the usual form only through a SELECT. */
 const rowsOf = (update: string): string => `with changed as (${update}) select * from changed`;

@@ -1,4 +1,4 @@
-import { isOpen, type Queryable } from '../../core/database-client.js';
+import { isOpen, type Queryable, queryJson } from '../../core/database-client.js';
 import type { CloudEvent } from '../../core/event.js';
 import { storable } from '../../postgres/sql.js';
 import { isEnd, notStarted } from './names.js';
@@ -94,16 +94,13 @@ export const lockOrInsertSaga = (tx: Queryable, key: SagaKey): Promise<SagaRow |
      on conflict (consumer, subject) do update set ignored = sagas.ignored returning ${columns}`,
   );
 
+type History = readonly Readonly<Record<'step' | 'type' | 'eventId', string>>[];
+
 /** The last changes of step, oldest first, each with the event that caused it. */
-export const readHistory = async (
-  tx: Queryable,
-  { consumer, subject }: SagaKey,
-): Promise<readonly Readonly<Record<'step' | 'type' | 'eventId', string>>[]> => {
-  const [row] = await tx.query<{ history: string }>({
-    text: `select history::text as history from eventing.sagas where ${isSaga}`,
-    values: [consumer, subject],
-  });
-  return JSON.parse(row?.history ?? '[]') as Record<'step' | 'type' | 'eventId', string>[];
+export const readHistory = async (tx: Queryable, { consumer, subject }: SagaKey): Promise<History> => {
+  const text = `select history::text as history from eventing.sagas where ${isSaga}`;
+  const [history = []] = await queryJson<History>(tx, { text, values: [consumer, subject] });
+  return history;
 };
 
 export const deleteSaga = (tx: Queryable, { consumer, subject }: SagaKey): Promise<unknown> =>

@@ -1,11 +1,13 @@
+import { wholeNumber } from '../../core/checks.js';
 import { serviceOf } from '../../core/consumer-names.js';
-import type { Queryable } from '../../core/database-client.js';
+import { type Queryable, queryJson } from '../../core/database-client.js';
 import { newId } from '../../core/event.js';
 import { InvalidValue } from '../../core/validation.js';
 import { shorten } from '../../core/shorten.js';
 import { isoTextOf, storable } from '../../postgres/sql.js';
 import { bodyOfTimer, envelopeOfTimer } from '../../queue/timers.js';
 import { keyPrefixOf, notStarted, timerTypes } from './names.js';
+import type { SagaListOptions } from './saga.js';
 import { isSaga } from './saga-rows.js';
 
 // For operators, and for `get` and `list`. Nothing here locks a saga or needs its service. `consumer` is `SERVICE.NAME`, and times are ISO 8601.
@@ -35,17 +37,12 @@ export interface StoredSaga {
   readonly state?: object;
 }
 
-export interface SagaFilter {
+export interface SagaFilter extends SagaListOptions {
   readonly consumer: string;
   /** Default: all but `not started`. */
   readonly step?: string | undefined;
   /** Leaves out `done` and `failed`. */
   readonly onlyRunning?: boolean | undefined;
-  /** The minimum time in the current step. */
-  readonly olderThanMs?: number | undefined;
-  /** 1 to 1,000. Default 100. */
-  readonly limit?: number | undefined;
-  readonly cursor?: string | null | undefined;
   readonly withState?: boolean | undefined;
 }
 
@@ -89,8 +86,8 @@ const distinct = (column: string, condition = 'true'): string => `
 const fields = `'consumer', consumer, 'subject', subject, 'step', step, 'since', ${isoTextOf('since')},
   'startedAt', ${isoTextOf('started_at')}, 'deadline', ${isoTextOf('deadline')}, 'reason', reason`;
 
-const read = async <Row>(database: Queryable, text: string, values: readonly (string | number | null)[]): Promise<Row[]> =>
-  (await database.query<{ json: string }>({ text, values })).map(({ json }) => JSON.parse(json) as Row);
+const read = <Row>(database: Queryable, text: string, values: readonly (string | number | null)[]): Promise<Row[]> =>
+  queryJson(database, { text, values });
 
 /** Counts sagas by consumer and step, for one service or for all. */
 export const countSagas = (database: Queryable, service?: string): Promise<readonly SagaCount[]> =>
@@ -115,8 +112,7 @@ export const listSagas = async (
   filter: SagaFilter,
 ): Promise<{ readonly data: readonly StoredSaga[]; readonly nextCursor: string | null }> => {
   const { consumer, step, onlyRunning = false, olderThanMs, limit = 100, cursor, withState = false } = filter;
-  if (!Number.isInteger(limit) || limit < 1 || limit > limits.page)
-    throw new InvalidValue(`limit: must be a whole number from 1 to ${limits.page}`);
+  wholeNumber(1, limits.page)('limit', limit);
   if (olderThanMs !== undefined && !(typeof olderThanMs === 'number' && olderThanMs >= 0 && olderThanMs <= 1e14))
     throw new InvalidValue('olderThanMs: must be a number of milliseconds, 0 or more');
   const rows = await read<StoredSaga & { readonly found: number }>(

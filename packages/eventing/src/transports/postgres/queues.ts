@@ -1,4 +1,4 @@
-import type { Queryable } from '../../core/database-client.js';
+import { type Queryable, queryJson } from '../../core/database-client.js';
 import { isHandledLive } from '../../postgres/instances.js';
 import type { Parameter } from '../../postgres/sql.js';
 
@@ -13,6 +13,7 @@ export interface QueueDefinition {
 
 export interface Queue extends QueueDefinition {
   readonly id: string;
+  readonly namespace: string;
   /** The consumer has switched to RabbitMQ, so publishers that use RabbitMQ no longer fill this queue. */
   readonly hasBroker: boolean;
 }
@@ -105,15 +106,10 @@ export const revisionOfQueues = (namespace: string, parameter: Parameter): strin
     where namespace = ${parameter(namespace)}::text)`;
 
 /** Reads the queues of one namespace, or of all. */
-export const readQueues = async (
-  database: Queryable,
-  namespace?: string,
-): Promise<readonly (Queue & { readonly namespace: string })[]> => {
-  const rows = await database.query<{ queue: string }>({
+export const readQueues = (database: Queryable, namespace?: string): Promise<readonly Queue[]> =>
+  queryJson(database, {
     text: `select json_build_object('id', id, 'namespace', namespace, 'consumer', consumer, 'patterns', patterns, 'ordered', ordered,
              'hasBroker', has_broker)::text as queue
            from eventing.queues where namespace = coalesce($1::text, namespace) order by consumer`,
     values: [namespace ?? null],
   });
-  return rows.map(({ queue }) => JSON.parse(queue) as Queue & { readonly namespace: string });
-};

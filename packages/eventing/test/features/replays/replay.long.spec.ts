@@ -340,7 +340,9 @@ describe('replay', () => {
       return database.query(statement);
     };
     const bus = { findQueue: async () => ({ waiting: 0 }) } as never;
-    expect(await findRoute({ database: { query }, namespace, bus }, 'search.index', 0)).to.nested.include({ 'route.waiting': 0 });
+    expect(await findRoute({ database: { query }, tables: undefined, namespace, bus }, 'search.index', 0)).to.nested.include({
+      'route.waiting': 0,
+    });
     expect(JSON.stringify(plans)).to.include('on jobs').and.not.include('Seq Scan on jobs');
   });
 
