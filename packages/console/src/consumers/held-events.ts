@@ -96,7 +96,7 @@ export const discardRefused = async (database: ServiceDatabase, eventId: string,
   const notFound = new DomainError('not-found', 'refused_event_not_found', `${service} has no refused event with this id.`);
   if (!event) throw notFound;
   // A refused event has no dead letter. audit-log.ts explains this `letterId`.
-  await database.record([{ at: new Date(), actor, action: 'discard', letterId: `${service}.`, eventId, eventType: event.type }]);
+  await database.record([{ actor, action: 'discard', letterId: `${service}.`, eventId, eventType: event.type }]);
   const isDiscarded = await discardRefusedEvent(database, service, eventId);
   if (!isDiscarded) throw notFound;
 };

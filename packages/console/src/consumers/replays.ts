@@ -5,7 +5,6 @@ import {
   InvalidOption,
   listReplays,
   planReplay,
-  type Queryable,
   type Replay,
   storeReplay,
 } from '@ordermill/eventing/internal';
@@ -33,7 +32,7 @@ export class Replays {
     const plan = await planReplay(database, { service, consumers }, options).catch(throwAsInvalidField);
     return database.transaction(async (tx) => {
       const replay = await storeReplay(tx, plan, actor);
-      await recordAction(database, tx, 'replay', actor, replay);
+      await database.record([{ actor, action: 'replay', target: describeTarget(replay) }], tx);
       return responseOf(replay);
     });
   }
@@ -48,7 +47,7 @@ export class Replays {
     return database.transaction(async (tx) => {
       const cancelled = await cancelReplay(tx, id);
       if (!cancelled) return responseOf((await findReplay(tx, id)) ?? replay);
-      await recordAction(database, tx, 'stop-replay', actor, cancelled);
+      await database.record([{ actor, action: 'stop-replay', target: describeTarget(cancelled) }], tx);
       return responseOf(cancelled);
     });
   }
@@ -67,16 +66,7 @@ export class Replays {
 
 const responseOf = ({ position: _position, last: _last, ...replay }: Replay): ConsumerReplay => replay;
 
-const recordAction = async (
-  database: ServiceDatabase,
-  tx: Queryable,
-  action: 'replay' | 'stop-replay',
-  actor: string,
-  replay: Replay,
-): Promise<void> => {
-  const target = `${replay.types.join(', ')} to ${replay.to}`;
-  await database.record([{ at: new Date(), actor, action, target, letterId: '', eventId: null, eventType: null }], tx);
-};
+const describeTarget = ({ types, to }: Replay): string => `${types.join(', ')} to ${to}`;
 
 const throwAsInvalidField = (error: unknown): never => {
   throw error instanceof InvalidOption ? invalidField(error.option, error.reason) : error;

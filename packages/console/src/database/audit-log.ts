@@ -44,28 +44,31 @@ export const readAuditOf = async (database: Tables, eventIds: readonly string[])
   return rows.map(toAuditRow);
 };
 
-type Entry = Pick<AuditRow, 'actor' | 'action'> & { readonly target: string; readonly eventType?: string };
+/** An action that is about to be recorded. Most actions concern no dead letter and no event. */
+export type NewEntry = Pick<AuditRow, 'actor' | 'action'> & Partial<Omit<AuditRow, 'id' | 'service'>>;
 
 /** Runs `act` in a transaction. If it resolves with true, which means that it changed something, the entry is added to the audit log. */
-export const changeAndRecord = (database: Tables, entry: Entry, act: (tx: Queryable) => Promise<boolean>): Promise<boolean> =>
+export const changeAndRecord = (database: Tables, entry: NewEntry, act: (tx: Queryable) => Promise<boolean>): Promise<boolean> =>
   database.transaction(async (tx) => {
     if (!(await act(tx))) return false;
-    await recordActions(database, [{ at: new Date(), letterId: '', eventId: null, eventType: null, ...entry }], tx);
+    await recordActions(database, [entry], tx);
     return true;
   });
 
 /** Resolves with the ids of the entries. If the action has a transaction, pass it as `tx`, and otherwise the database. */
 export const recordActions = async (
   database: Tables,
-  entries: readonly Omit<AuditRow, 'id' | 'service'>[],
+  entries: readonly NewEntry[],
   tx: Queryable,
 ): Promise<readonly string[]> => {
-  const rows = entries.map(({ target, ...entry }) => ({
+  const at = new Date();
+  const rows = entries.map(({ target, letterId = '', eventId = null, eventType = null, ...entry }) => ({
+    at,
     ...entry,
     id: uuid(),
-    letterId: target === undefined ? entry.letterId : storable(`${database.service}:${target}`),
-    eventId: storable(entry.eventId),
-    eventType: storable(entry.eventType),
+    letterId: target === undefined ? letterId : storable(`${database.service}:${target}`),
+    eventId: storable(eventId),
+    eventType: storable(eventType),
   }));
   await tx.query({
     text: `insert into eventing.operations (id, at, actor, action, letter_id, event_id, event_type)

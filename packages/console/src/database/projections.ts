@@ -19,12 +19,6 @@ export const readProjections = async (database: Tables): Promise<ProjectionRespo
   });
 };
 
-/** The projections that are being rebuilt in the database, including those of other services that share it. */
-export const readRunningRebuilds = async (database: Tables): Promise<readonly string[]> => {
-  const text = 'select projection from eventing.rebuilds where finished_at is null';
-  return (await database.queryOptional<{ projection: string }>({ text })).map(({ projection }) => projection);
-};
-
 /** Requests a rebuild, unless one is running. The service runs it. */
 export const requestRebuild = async (database: Tables, name: string, requestedBy: string): Promise<ProjectionResponse> => {
   await findProjection(database, name);

@@ -10,10 +10,9 @@ import {
   type Statement,
 } from '@ordermill/eventing/internal';
 import type pg from 'pg';
-import { type AuditRow, readAuditOf, recordActions } from './audit-log.js';
+import { type AuditRow, type NewEntry, readAuditOf, recordActions } from './audit-log.js';
 import { ConnectionPool } from './connection-pool.js';
 import { codeOf, missingTable, OutdatedSchema, throwExplained, throwUnreachable, withoutTable } from './errors.js';
-import { readRunningRebuilds } from './projections.js';
 import { archiveService, isOfService } from './tables.js';
 
 /** A consumer as it recorded itself at its last start. */
@@ -213,12 +212,14 @@ export class ServiceDatabase implements Queryable {
     return readAuditOf(this, eventIds);
   }
 
-  record(entries: readonly Omit<AuditRow, 'id' | 'service'>[], tx: Queryable = this): Promise<readonly string[]> {
+  record(entries: readonly NewEntry[], tx: Queryable = this): Promise<readonly string[]> {
     return recordActions(this, entries, tx);
   }
 
-  runningRebuilds(): Promise<readonly string[]> {
-    return readRunningRebuilds(this);
+  /** The projections that are being rebuilt in the database, including those of other services that share it. */
+  async runningRebuilds(): Promise<readonly string[]> {
+    const text = 'select projection from eventing.rebuilds where finished_at is null';
+    return (await this.queryOptional<{ projection: string }>({ text })).map(({ projection }) => projection);
   }
 
   private async connect(): Promise<pg.PoolClient> {

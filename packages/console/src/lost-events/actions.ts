@@ -73,10 +73,7 @@ const resend = async (finding: Finding, namespace: string, eventId: string | und
   const target = `${counted(events.length, 'event')} to ${store.consumer}`;
   await publisher.transaction(async (tx) => {
     await storeReplaysOf(tx, events, { service: publisher.service, to: store.consumer, inboxMs: subscription.inboxMs, actor });
-    await publisher.record(
-      [{ at: new Date(), actor, action: 'resend', target, letterId: '', eventId: null, eventType: null }],
-      tx,
-    );
+    await publisher.record([{ actor, action: 'resend', target }], tx);
   });
   const resent = new Set(entriesOf(finding, events).map(keyOf));
   const mark = (entry: Entry): Entry => (resent.has(keyOf(entry)) ? withState(entry, 'resent', Date.now()) : entry);
@@ -89,7 +86,7 @@ const acceptEvents = async (finding: Finding, eventId: string | undefined, actor
   const { store, lost } = finding;
   if (lost.length === 0) return 0;
   const events = await readUnhandled(finding, eventId);
-  const entry = { at: new Date(), actor, action: 'accept-loss', target: store.consumer, letterId: '' } as const;
+  const entry = { actor, action: 'accept-loss', target: store.consumer } as const;
   await store.database.record(events.map(({ id, type }) => ({ ...entry, eventId: id, eventType: type })));
   const accepted = new Set((eventId === undefined ? lost : entriesOf(finding, events)).map(keyOf));
   await store.update((missing) => ({ ...missing, entries: missing.entries.filter((each) => !accepted.has(keyOf(each))) }));
@@ -99,7 +96,7 @@ const acceptEvents = async (finding: Finding, eventId: string | undefined, actor
 const acceptLog = async ({ store, publisher: { service } }: Finding, actor: string): Promise<void> => {
   const at = new Date();
   const target = `the log of ${service} is behind ${store.consumer}`;
-  await store.database.record([{ at, actor, action: 'accept-loss', target, letterId: '', eventId: null, eventType: null }]);
+  await store.database.record([{ at, actor, action: 'accept-loss', target }]);
   const accepted = { positions: {}, startedAt: 0, acceptedAt: at.getTime() };
   await store.update((missing) => ({ ...missing, witnesses: { ...missing.witnesses, [service]: accepted } }));
 };

@@ -69,9 +69,7 @@ export const addDeadLetterCommands = (program: Command, connect: () => Session):
     )
     .option('--all', 'all dead letters')
     .option('--dry-run', 'only count the dead letters')
-    .addOption(
-      new Option('--limit <n>', `only the oldest n dead letters, at most ${numberText(maxLettersAtOnce)}`).argParser(parseLimit),
-    )
+    .option('--limit <n>', `only the oldest n dead letters, at most ${numberText(maxLettersAtOnce)}`, parseLimit)
     .addOption(
       new Option('--rate <n>', 'dead letters per second (default: as fast as possible)').argParser(parseRate).conflicts('limit'),
     )
@@ -108,12 +106,8 @@ const withConditions = (command: Command): Command =>
     )
     .option('--error <text>', 'only dead letters with this text in the error, ignoring case')
     .option('--text <text>', 'only dead letters with this text in the message, ignoring case')
-    .addOption(
-      new Option('--failed-before <time>', 'only dead letters that failed before this time or age, such as 12h').argParser(time),
-    )
-    .addOption(
-      new Option('--failed-after <time>', 'only dead letters that failed since this time or age, such as 90m').argParser(time),
-    );
+    .option('--failed-before <time>', 'only dead letters that failed before this time or age, such as 12h', time)
+    .option('--failed-after <time>', 'only dead letters that failed since this time or age, such as 90m', time);
 
 const parseLimit = (value: string): number => {
   const limit = wholeNumber(value);
