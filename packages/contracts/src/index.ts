@@ -124,61 +124,7 @@ export type {
   ShippingAddress,
 } from './events/order.js';
 export type { RejectionReason } from './events/voucher.js';
-export {
-  consumerList,
-  consumerResponse,
-  heldSubject,
-  heldSubjectList,
-  refusedEvent,
-  refusedEventList,
-} from './library/console/consumers.js';
-export { scheduleList, scheduleResponse } from './library/console/controls.js';
-export {
-  deadLetterFilter,
-  deadLetterGroup,
-  deadLetterGroups,
-  deadLetterListQuery,
-  deadLetterPage,
-  deadLetterResponse,
-  deadLetterSummary,
-  discardManyBody,
-  discardManyResponse,
-  redriveJob,
-  redriveJobBody,
-  redriveJobs,
-  redriveManyBody,
-  redriveManyResponse,
-  redriveOneBody,
-} from './library/console/dead-letters.js';
-export { jobList, jobResponse } from './library/console/jobs.js';
-export { delivery, deliveryStatus, firedTimer, journeyEvent, journeyResponse } from './library/console/journeys.js';
-export { acceptLossResponse, lostEventList, resendLostResponse } from './library/console/lost-events.js';
-export { consumerReplay, consumerReplayBody, consumerReplayList } from './library/console/replays.js';
-export { retryPage, retryResponse } from './library/console/retries.js';
-export { sagaCountList, sagaPage, sagaResponse, sagaSummary } from './library/console/sagas.js';
-export { statusResponse } from './library/console/status.js';
-export {
-  activityBucket,
-  activityList,
-  activityResponse,
-  auditEntry,
-  auditPage,
-  consoleResponse,
-  crashTest,
-  projectionList,
-  projectionResponse,
-  queueList,
-  queueResponse,
-  rebuildResponse,
-  relayList,
-  relayResponse,
-  systemProblem,
-  systemProblemList,
-  systemQuery,
-  timerPage,
-  timerResponse,
-  timerTotals,
-} from './library/console/system.js';
+export { delivery, journeyResponse } from './library/console/journeys.js';
 export type { Page } from './library/fields.js';
 export { type EventEnvelope, type HistoryEntry, historyEntry } from './library/history.js';
 export type { Operation, OperationResponse, RequestExample, Role } from './library/operation.js';

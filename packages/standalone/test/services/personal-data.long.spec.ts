@@ -1,6 +1,7 @@
+import { heldSubjectList } from '@ordermill/contracts/library';
 import { createHash, randomUUID } from 'node:crypto';
 import { text as readText } from 'node:stream/consumers';
-import { grantedVoucherResponse, heldSubjectList, orderResponse, type UserExport, userExport } from '@ordermill/contracts';
+import { grantedVoucherResponse, orderResponse, type UserExport, userExport } from '@ordermill/contracts';
 import { otherStreams } from '@ordermill/order-core/operations';
 import { HttpServer } from '@ordermill/service-kit';
 import { databaseOfService, until } from '@ordermill/testbed';
