@@ -38,7 +38,7 @@ export interface AccessControlOptions extends GatewayDatabaseOptions {
 }
 
 export interface RunningAccessControl extends AccessControl {
-  /** Resolves when the database of sessions is open, or when it cannot be opened. */
+  /** Resolves when the database of sessions is open. Rejects if waiting cannot open it. */
   readonly connected: Promise<void>;
   close(): Promise<void>;
 }

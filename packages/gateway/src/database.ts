@@ -1,7 +1,7 @@
 import type { Database } from '@ordermill/eventing/event-sourcing';
 import { DomainError } from '@ordermill/kernel';
 import type { DatabaseSchema, Environment, Logger } from '@ordermill/service-kit';
-import { openDatabase, OtherShop } from '@ordermill/service-kit/internal';
+import { openDatabase } from '@ordermill/service-kit/internal';
 import type { MigrationInterface, QueryRunner } from 'typeorm';
 
 export interface GatewayDatabaseOptions {
@@ -9,31 +9,26 @@ export interface GatewayDatabaseOptions {
   readonly databaseUrl: string;
   readonly log: Logger;
   readonly stopping: AbortSignal;
-  /** Makes `connected` reject, instead of logging an error, if waiting cannot open the database. */
-  readonly requireDatabase?: boolean;
 }
 
 /** The gateway's own database. It connects in the background, because requests with a bearer token do not need it. */
 export class GatewayDatabase {
-  /** Resolves when the database is open, or when it cannot be opened. Rejects if it belongs to another shop. */
+  /** Resolves when the database is open. Rejects if waiting cannot open it, for example because it belongs to another shop. */
   readonly connected: Promise<void>;
   private database: Database | undefined;
   private readonly closing = new AbortController();
 
-  constructor({ env, databaseUrl, log, stopping, requireDatabase = false }: GatewayDatabaseOptions) {
+  constructor({ env, databaseUrl, log, stopping }: GatewayDatabaseOptions) {
     const ending = AbortSignal.any([stopping, this.closing.signal]);
     this.connected = openDatabase(gatewaySchema, { env, databaseUrl, log, stopping: ending }).then(
       (database) => void (this.database = database),
-      (err: unknown) => {
-        if (requireDatabase || err instanceof OtherShop) throw err;
-        if (!ending.aborted) log.error({ err }, 'the database of the gateway cannot be opened, so users cannot sign in');
-      },
     );
   }
 
   /** Rejects with `store_unavailable` while the database is not open. */
   async query<Row extends object>(config: Parameters<Database['query']>[0]): Promise<Row[]> {
-    return this.current.query<Row>(config);
+    if (this.database) return this.database.query<Row>(config);
+    throw new DomainError('unavailable', 'store_unavailable', 'Sessions cannot be read now. Try again in a moment.');
   }
 
   async close(): Promise<void> {
@@ -42,11 +37,6 @@ export class GatewayDatabase {
     const { database } = this;
     this.database = undefined;
     await database?.close();
-  }
-
-  private get current(): Database {
-    if (this.database) return this.database;
-    throw new DomainError('unavailable', 'store_unavailable', 'Sessions cannot be read now. Try again in a moment.');
   }
 }
 

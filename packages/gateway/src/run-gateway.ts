@@ -47,7 +47,7 @@ const run = async (env: Environment, stopping: AbortSignal): Promise<void> => {
   const extraUpstreams = upstreamsOf(extraUrlSettings);
   let accessControl: RunningAccessControl | undefined;
   await serve({ host, port, log, stopping, steps: [['sessions', () => accessControl?.close()]] }, (answerWith) => {
-    accessControl = createAccessControl({ env, databaseUrl: DATABASE_URL, log, stopping, requireDatabase: true });
+    accessControl = createAccessControl({ env, databaseUrl: DATABASE_URL, log, stopping });
     answerWith(
       createGateway({ upstreams, extraUpstreams, paymentGateway: env['PAYMENT_GATEWAY'], log, stopping, accessControl }),
     );

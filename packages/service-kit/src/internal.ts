@@ -53,7 +53,6 @@ export { inProcessBus, rabbitMqBus, topologyOf } from './service/bus.js';
 export { checkShop } from './service/check-shop.js';
 export { checkTimeout } from './service/checks.js';
 export { createService } from './service/create-service.js';
-export { OtherShop } from './service/database-origin.js';
 export { readExposure } from './service/database-privileges.js';
 export { claimShop, failIfStopped, openDatabase } from './service/database.js';
 export { defineService, type Subscriptions, wireService } from './service/module.js';
