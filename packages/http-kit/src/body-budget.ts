@@ -12,7 +12,7 @@ const defaultLimits = {
 };
 
 /** A body up to this size never waits, and does not count. */
-const smallBytes = 32 * 1024;
+export const smallBytes = 32 * 1024;
 
 /** Reduces a reservation to `bytes`, and returns what it still holds. Call it with 0 when the request has ended. */
 type Shrink = (bytes: number) => number;

@@ -6,7 +6,7 @@ import { isNestedTooDeep, maxNesting } from '@ordermill/eventing/internal';
 import { DomainError } from '@ordermill/kernel';
 import type { Middleware } from 'koa';
 import type { PrincipalState } from './authentication.js';
-import { BodyBudget } from './body-budget.js';
+import { BodyBudget, smallBytes } from './body-budget.js';
 import type { RequestState } from './log.js';
 import { HttpProblem } from './errors.js';
 
@@ -21,27 +21,56 @@ export const readBody: Middleware<RequestState & Partial<Pick<PrincipalState, 'p
   }
   if (!ctx.is('json', '+json')) throw new HttpProblem(415, 'unsupported_media_type', 'Content-Type must be application/json.');
 
-  const user = ctx.state.principal?.userId ?? ctx.ip;
-  let shrink = await budget.reserve(user, maxSizeOf(ctx.req)).catch(async (error: unknown) => {
-    await discardRest(ctx.req);
-    throw error;
-  });
-  // A slow upload releases its reservation, so that waiting requests do not time out. It reserves again once its body has arrived.
-  const giveWay = setTimeout(() => shrink(0), slowUploadMs);
+  const { bytes, release } = await readWithinBudget(ctx);
   try {
-    const bytes = await readBytes(ctx).finally(() => clearTimeout(giveWay));
-    if (shrink(bytes.length) === 0) shrink = await budget.reserve(user, Math.min(bytes.length, maxBodyBytes));
     ctx.request.body = parseObject(bytes);
     parsedRequests.add(ctx.req);
     await next();
   } finally {
-    shrink(0);
+    release();
   }
+};
+
+/** Reads the body of a request as it was sent, whatever its type, at most 1 MiB. A large body waits for room, and may get 429. */
+export const readBytes = async (ctx: Context): Promise<Buffer> => {
+  if (!hasBody(ctx.req)) return Buffer.alloc(0);
+  if (ctx.req.readableEnded) return bodyReadBefore(ctx);
+  const { bytes, release } = await readWithinBudget(ctx);
+  finished(ctx.res).then(release, release);
+  return bytes;
 };
 
 const budget = new BodyBudget();
 const maxBodyBytes = 1024 * 1024;
 const slowUploadMs = 5_000;
+/** The uploads that have made room for others. What they have sent so far is still in memory, so their number is limited. */
+const slowUploads = new Set<IncomingMessage>();
+const maxSlowUploads = 32;
+
+/** The body counts towards the budget until the caller releases it. */
+const readWithinBudget = async (ctx: Context): Promise<{ readonly bytes: Buffer; readonly release: () => void }> => {
+  const user = (ctx.state as Partial<PrincipalState>).principal?.userId ?? ctx.ip;
+  let shrink = await budget.reserve(user, maxSizeOf(ctx.req)).catch(async (error: unknown) => {
+    await discardRest(ctx.req);
+    throw error;
+  });
+  // A slow upload releases its reservation, so that waiting requests do not time out. It reserves again once its body has arrived.
+  const giveWay = setTimeout(() => {
+    if (slowUploads.size >= maxSlowUploads || maxSizeOf(ctx.req) <= smallBytes) return;
+    slowUploads.add(ctx.req);
+    shrink(0);
+  }, slowUploadMs);
+  try {
+    const bytes = await receiveBytes(ctx).finally(() => clearTimeout(giveWay));
+    if (shrink(bytes.length) === 0) shrink = await budget.reserve(user, Math.min(bytes.length, maxBodyBytes));
+    return { bytes, release: () => shrink(0) };
+  } catch (error) {
+    shrink(0);
+    throw error;
+  } finally {
+    slowUploads.delete(ctx.req);
+  }
+};
 
 /** The size of a chunked or compressed body is known only when it has been read. A body that is too large is refused unread. */
 const maxSizeOf = ({ headers }: IncomingMessage): number => {
@@ -63,9 +92,7 @@ const parser = bodyParser({
 
 type Context = Parameters<typeof parser>[0];
 
-/** Reads the body of a request as it was sent, whatever its type, at most 1 MiB. */
-export const readBytes = async (ctx: Context): Promise<Buffer> => {
-  if (!hasBody(ctx.req)) return Buffer.alloc(0);
+const receiveBytes = async (ctx: Context): Promise<Buffer> => {
   if (ctx.req.readableEnded) return bodyReadBefore(ctx);
   delete ctx.request.body; // a parser of the host application sets {} for types that it does not read
   try {

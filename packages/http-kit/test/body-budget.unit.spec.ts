@@ -1,9 +1,10 @@
 import { EventEmitter, once } from 'node:events';
-import { request } from 'node:http';
+import { type ClientRequest, type IncomingMessage, request } from 'node:http';
 import { gzipSync } from 'node:zlib';
 import { expect } from 'chai';
 import { type SinonFakeTimers, useFakeTimers } from 'sinon';
 import type { AppMiddleware } from '../src/app.js';
+import { readBytes } from '../src/body.js';
 import { BodyBudget } from '../src/body-budget.js';
 import { serve } from './support/serve.js';
 
@@ -61,6 +62,28 @@ describe('The limit for large bodies', () => {
       expect(maxRunning).to.equal(4);
     });
 
+  it('lets a webhook work on four large bodies of a sender at once', async () => {
+    const waiting: (() => void)[] = [];
+    let [running, maxRunning, entered] = [0, 0, 0];
+    const webhook: AppMiddleware = async (ctx) => {
+      const { length } = await readBytes(ctx);
+      running += 1;
+      entered += 1;
+      maxRunning = Math.max(maxRunning, running);
+      await new Promise<void>((resolve) => {
+        waiting.push(resolve);
+        if (entered === 12) for (const answer of waiting) answer();
+        else if (waiting.length === 4) setTimeout(waiting.shift() ?? resolve, 10);
+      });
+      running -= 1;
+      ctx.body = String(length);
+    };
+    const { post } = await serve(() => undefined, undefined, undefined, [webhook]);
+    const answers = await Promise.all(Array.from({ length: 12 }, async () => (await post('/webhook', large)).text()));
+    expect(answers).to.deep.equal(Array.from({ length: 12 }, () => String(large.length)));
+    expect(maxRunning).to.equal(4);
+  });
+
   /** Fills the user's share with four compressed uploads that stop after their first bytes. */
   const beginUploads = async () => {
     const entered = new EventEmitter();
@@ -100,6 +123,29 @@ describe('The limit for large bodies', () => {
       for (const upload of uploads) {
         upload.end(requests.compressed.body.subarray(20));
         expect(await new Promise((resolve) => upload.once('response', resolve))).to.include({ statusCode: 204 });
+      }
+    });
+
+    it('lets only 32 slow uploads make room, because they stay in memory', async () => {
+      const uploads: ClientRequest[] = [];
+      try {
+        for (let round = 0; round < 8; round += 1) {
+          uploads.push(...(await beginUploads()).uploads);
+          clock.tick(5_000);
+        }
+        const last = await beginUploads();
+        uploads.push(...last.uploads);
+        clock.tick(5_000);
+        const next = await beginUploads();
+        uploads.push(...next.uploads);
+        for (const upload of next.uploads) upload.end(requests.compressed.body.subarray(20));
+        const statuses = next.uploads.map(
+          async (upload) => ((await once(upload, 'response')) as [IncomingMessage])[0].statusCode,
+        );
+        clock.tick(10_000);
+        expect(await Promise.all(statuses)).to.deep.equal([429, 429, 429, 429]);
+      } finally {
+        for (const upload of uploads) upload.destroy();
       }
     });
   });
