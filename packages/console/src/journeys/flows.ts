@@ -1,5 +1,5 @@
 import { type JourneyEvent, longestHistory, toHistoryEntry } from '@ordermill/contracts/library';
-import { eventColumns, type EventRow, toPublishedEvent } from '@ordermill/eventing/internal';
+import { eventColumns, type EventRow, firstEvents, toPublishedEvent } from '@ordermill/eventing/internal';
 import { DomainError } from '@ordermill/kernel';
 import type { ServiceDatabase } from '../database/service-database.js';
 
@@ -11,30 +11,18 @@ export interface Flow {
 
 export type StoredEvent = Omit<JourneyEvent, 'internal' | 'deliveries'>;
 
-/** SQL: after the first mebibyte of a service's data, only data of up to 2 KiB leave the database. */
-const isOmitted = `octet_length(data::text) > 2048
-  and sum(octet_length(data::text)) over (order by position rows between unbounded preceding and 1 preceding) >= 1048576`;
-
 /** Events of the subjects' streams, and their events without a stream. */
 export const readEvents = async (database: ServiceDatabase, { subjects, correlationId }: Flow): Promise<StoredEvent[]> => {
-  const rows = await database.query<EventRow & { readonly dataOmitted: boolean | null }>({
-    // `offset 0` makes PostgreSQL look up the events. Without statistics, as in a new database, it would read the whole log in order.
-    text: `with event as (
-             select *, ${isOmitted} as omitted from (
-               select * from eventing.event_log
-               where service = $1 and (stream = any($2) or (stream is null and subject = any($3)))
-                 and ($5::text is null or metadata ->> 'correlationid' = $5) offset 0) found
-             order by position limit $4)
-           select ${eventColumns}, omitted as "dataOmitted" from (
-             select id, type, schema_version, subject, time, metadata, version, position, omitted,
-               case when omitted then '{}' else data end as data from event) shown
-           order by position`,
+  const events = `select * from eventing.event_log
+    where service = $1 and (stream = any($2) or (stream is null and subject = any($3)))
+      and ($5::text is null or metadata ->> 'correlationid' = $5)`;
+  const rows = await database.query<EventRow & { readonly omitted: boolean }>({
+    text: `select ${eventColumns}, omitted from ${firstEvents(events, '$4')}`,
     values: [database.service, await database.streamsOf(subjects), subjects, longestHistory, correlationId ?? null],
   });
-  return rows.map(({ dataOmitted, ...row }) => {
-    const event = toPublishedEvent(row);
-    const entry = { ...toHistoryEntry(event), subject: event.subject, correlationId: event.correlationid };
-    return { ...entry, ...(dataOmitted && { dataOmitted }) };
+  return rows.map((row) => {
+    const event = { ...toPublishedEvent(row), dataOmitted: row.omitted };
+    return { ...toHistoryEntry(event), subject: event.subject, correlationId: event.correlationid };
   });
 };
 

@@ -36,6 +36,7 @@ export const historyEntry = z.object({
     .meta({ examples: ['order'] }),
   causationId: z.string().nullable().meta({ description: 'The id of the event that caused this one.' }),
   data: z.record(z.string(), z.unknown()).meta({ examples: [{ userId: 'demo', amount: '207.00', currency: 'EUR' }] }),
+  dataOmitted: z.boolean().optional().meta({ description: 'True when `data` is empty because the answer would be too large.' }),
 });
 
 /** Longer histories show only their first events. */
@@ -43,14 +44,17 @@ export const longestHistory = 1_000;
 
 export type HistoryEntry = z.infer<typeof historyEntry>;
 
-export const toHistoryEntry = ({ id, type, source, time, sequence, actor, causationid, data }: EventEnvelope): HistoryEntry => ({
+type ReadEvent = EventEnvelope & Pick<HistoryEntry, 'dataOmitted'>;
+
+export const toHistoryEntry = ({ id, type, source, time, sequence, data, ...event }: ReadEvent): HistoryEntry => ({
   id,
   type,
   source,
   time,
   version: Math.min(Number(sequence), Number.MAX_SAFE_INTEGER),
-  actor: actor ?? null,
-  causationId: causationid ?? null,
+  actor: event.actor ?? null,
+  causationId: event.causationid ?? null,
   // Spreading a text would make a field of each character.
   data: typeof data === 'string' ? { value: data } : ({ ...Object(data) } as HistoryEntry['data']),
+  ...(event.dataOmitted === true && { dataOmitted: true }),
 });

@@ -35,7 +35,7 @@ export { Database } from './database.js';
 export { EventSourcedRepository, type Projected, type Projection, projectionOf } from './event-sourced-repository.js';
 export { type IdempotentResult, IdempotentResponses } from './idempotent-responses.js';
 export type { Migration } from './migrations.js';
-export { readEvents, toDomainEvent, type StoredEvent } from './streams.js';
+export { firstEvents, readEvents, toDomainEvent, type StoredEvent } from './streams.js';
 export type { StoredResponse, RepeatableRequest, TimerChange } from './transaction.js';
 export { PostgresUnitOfWork } from './unit-of-work.js';
 export { type Candidates, firstMebibyte, type Found, readPage, toViewRow, type ViewRow, viewTimes } from './views.js';

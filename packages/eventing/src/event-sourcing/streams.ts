@@ -160,26 +160,40 @@ export class RecentStreams {
  * Reads the first `limit` events of these streams in log order, leaving out internal events. Their data is upcast to the newest
  * version. An event that was recorded from another service keeps its original `sequence`. Rejects like `Database.query`, or with a
  * DomainError `newer_version` if a newer version of the service wrote one of the events.
+ *
+ * With `omitLargeData`, events above 2 KiB that follow the first MiB have `dataOmitted` and empty data.
  */
 export const readEvents = async (
   database: Pick<Database, 'query'>,
   catalog: Catalog,
   streams: readonly string[],
   limit: number,
-): Promise<readonly CloudEvent[]> => {
-  const rows = await database.query<EventRow>({
+  { omitLargeData = false } = {},
+): Promise<readonly (CloudEvent & { readonly dataOmitted?: true })[]> => {
+  const events = 'select * from eventing.event_log where stream = any($1) and type <> all($2)';
+  const rows = await database.query<EventRow & { readonly omitted: boolean }>({
     name: 'read-events',
-    // `offset 0` makes PostgreSQL look up the streams. Without statistics, as in a new database, it would read the whole log in order.
-    text: `select ${eventColumns} from (
-             select * from eventing.event_log where stream = any($1) and type <> all($2) offset 0) event
-           order by position limit $3`,
-    values: [streams, internalTypes(catalog), limit],
+    text: `select ${eventColumns}, omitted from ${firstEvents(events, '$3', '$4')}`,
+    values: [streams, internalTypes(catalog), limit, omitLargeData],
   });
   try {
-    return rows.map((row) => toNewest(catalog, row));
+    return rows.map((row) => (row.omitted ? { ...toPublishedEvent(row), dataOmitted: true } : toNewest(catalog, row)));
   } catch (error) {
     throw explainNewerEvent(error);
   }
+};
+
+/**
+ * Returns SQL that selects the first `limit` rows of a query on the event log, in log order. After about 1 MiB of data, and if the SQL
+ * `mayOmit` is true, an event above 2 KiB has `{}` as its data and the column `omitted` set, so that its data never leaves the database.
+ */
+export const firstEvents = (query: string, limit: string, mayOmit = 'true'): string => {
+  const size = 'pg_column_size(array[data])'; // in an array, the data is not compressed
+  // `offset 0` makes PostgreSQL look up the events. Without statistics, as in a new database, it would read the whole log in order.
+  return `(
+    select id, type, schema_version, subject, time, metadata, version, position, omitted, case when omitted then '{}' else data end as data
+    from (select *, ${mayOmit} and ${size} > 2048 and sum(${size}) over (order by position) - ${size} >= 1048576 as omitted
+          from (${query} offset 0) found order by position limit ${limit}) sized) event order by position`;
 };
 
 const internalTypes = (catalog: Catalog): readonly string[] =>

@@ -34,7 +34,6 @@ export const journeyEvent = historyEntry.extend({
   subject: textLike('A-1').optional(),
   correlationId: textLike('01a1fcaa-8b52-7417-a60b-52b7150fb660'),
   internal: z.boolean().meta({ description: 'Stays in the log of its service.' }),
-  dataOmitted: z.boolean().optional().meta({ description: 'True when `data` is empty because the answer would be too large.' }),
   deliveries: z.array(delivery),
 });
 

@@ -1,6 +1,6 @@
 import type { HistoryEntry } from '@ordermill/contracts';
 import { longestHistory } from '@ordermill/contracts/internal';
-import type { CloudEvent, PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
+import { type CloudEvent, firstEvents, type PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
 import type { ApprovalAnswers, ReceivedEvent } from '../../application/ports/history.js';
 
 export const approvalsCategory = 'approvals';
@@ -25,14 +25,12 @@ export class PostgresApprovalAnswers implements ApprovalAnswers {
   async read(orderId: string): Promise<readonly HistoryEntry[]> {
     const rows = await this.unitOfWork.database.query<Omit<HistoryEntry, 'time'> & { readonly time: Date }>({
       name: 'read-approval-answers',
-      // `offset 0` makes PostgreSQL look up the stream, whatever its statistics say.
       text: `select id, type, metadata ->> 'source' as source, time,
                least((metadata ->> 'sequence')::numeric, ${Number.MAX_SAFE_INTEGER})::float8 as version,
-               metadata ->> 'actor' as actor, metadata ->> 'causationid' as "causationId", data
-             from (select * from eventing.event_log where stream = $1 offset 0) answer
-             order by position limit ${longestHistory}`,
+               metadata ->> 'actor' as actor, metadata ->> 'causationid' as "causationId", data, omitted as "dataOmitted"
+             from ${firstEvents('select * from eventing.event_log where stream = $1', String(longestHistory))}`,
       values: [`${approvalsCategory}-${orderId}`],
     });
-    return rows.map((row) => ({ ...row, time: row.time.toISOString() }));
+    return rows.map(({ dataOmitted, ...row }) => ({ ...row, time: row.time.toISOString(), ...(dataOmitted && { dataOmitted }) }));
   }
 }

@@ -18,7 +18,7 @@ export class PostgresTimeline extends Timeline {
 
   override async read(orderId: string): Promise<readonly HistoryEntry[]> {
     const streams = ['order', ...recordedCategories].map((category) => `${category}-${orderId}`);
-    const events = await readEvents(this.unitOfWork.database, catalog, streams, longestHistory);
+    const events = await readEvents(this.unitOfWork.database, catalog, streams, longestHistory, { omitLargeData: true });
     // Read after the events, so that the history never shows the effect of an answer without the answer.
     const answers = await new PostgresApprovalAnswers(this.unitOfWork).read(orderId);
     return [...events.map(toHistoryEntry), ...answers];

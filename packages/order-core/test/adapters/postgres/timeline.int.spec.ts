@@ -1,4 +1,4 @@
-import { type CloudEvent, dataSchemaOf, InProcessEventBus } from '@ordermill/eventing/event-sourcing';
+import { type CloudEvent, dataSchemaOf, InProcessEventBus, readEvents } from '@ordermill/eventing/event-sourcing';
 import { InMemoryDeadLetterStore, openTestDatabase } from '@ordermill/testbed/eventing';
 import { wireService } from '@ordermill/service-kit/internal';
 import { expect } from 'chai';
@@ -138,6 +138,32 @@ describe('The timeline of an order', () => {
     const shown = await read();
     expect(shown).to.have.length(1_000);
     expect(shown.every(({ version }) => Number.isSafeInteger(version))).to.equal(true);
+  });
+
+  it('leaves out large data after a mebibyte, and still shows every event', async () => {
+    await place();
+    const large = (id: string) => ({ ...issued, id, data: { ...(issued.data as object), code: 'C'.repeat(600_000) } as never });
+    await deliver(large('first'), large('second'), large('third'), issued);
+    await server.database.query({
+      text: `insert into eventing.event_log (stream, id, type, schema_version, subject, time, data, metadata, internal)
+             select 'approvals-' || subject, id || ' answer', 'stock.order-rejected', 1, subject, time,
+               jsonb_build_object('reason', data -> 'code'), metadata, true
+             from eventing.event_log where id in ('first', 'second', 'third') order by position`,
+    });
+    const shown = await read();
+    expect(shown).to.have.length(8);
+    expect(
+      shown.filter((entry) => 'dataOmitted' in entry).map(({ id, data, dataOmitted }) => ({ id, data, dataOmitted })),
+    ).to.have.deep.members([
+      { id: 'third', data: {}, dataOmitted: true },
+      { id: 'third answer', data: {}, dataOmitted: true },
+    ]);
+    expect(shown.find(({ id }) => id === issued.id)?.data).to.deep.equal(issued.data);
+
+    const whole = await readEvents(server.database, orderModule.catalog, [`timeline-${orderId}`], 10);
+    expect(whole.find(({ id }) => id === 'third')?.data)
+      .to.have.property('code')
+      .with.length(600_000);
   });
 
   it('is visible to the owner of the order only', async () => {
