@@ -57,10 +57,11 @@ export class ResponseDraft {
     // oxlint-disable-next-line typescript/unbound-method -- It is called on `res`, and put back there.
     const { writeHead } = res;
     // Node calls this method before the first `write` or `end` too.
-    res.writeHead = (...parameters: unknown[]) => {
+    const destroyFirst = (...parameters: unknown[]): typeof res => {
       res.destroy();
       return Reflect.apply(writeHead, res, parameters) as typeof res;
     };
+    res.writeHead = destroyFirst;
     const [outcome] = await Promise.allSettled([route()]);
     res.writeHead = writeHead;
     if (res.headersSent || ctx.respond === false) {

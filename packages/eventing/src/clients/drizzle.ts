@@ -213,12 +213,13 @@ const watch = <Tx extends Database<Tx>>(parent: Database<Tx>): void => {
   if (watched.has(parent)) return;
   watched.add(parent);
   const begin: Database<Tx>['transaction'] = parent.transaction.bind(parent);
-  parent.transaction = (work, ...options) => {
+  const transaction: typeof begin = (work, ...options) => {
     const start = () => begin((tx) => whileOpen(tx, parent, work), ...options);
     const level = (options[0] as { readonly isolationLevel?: string } | undefined)?.isolationLevel;
     if (level === undefined || !isInOwnTransaction(parent)) return start();
     return checkNestedIsolation(level, (text) => run(parent, { text })).then(start);
   };
+  parent.transaction = transaction;
 };
 
 const isInOwnTransaction = (tx: Executor | undefined): boolean =>

@@ -5,6 +5,7 @@ import { ended, endedByHandler, ignore, refuse, throwUnconnected } from './failu
 import { checkNestedIsolation } from './isolation.js';
 import { PgLoan } from './pg-loan.js';
 import { PgSession } from './pg-session.js';
+import { replaceMethod } from './replace-method.js';
 
 /** The parts of `knex.client` that this file uses. Each transaction has a client of its own. */
 interface Client {
@@ -126,22 +127,22 @@ const lend = (tx: Knex.Transaction): Loan<Knex.Transaction> => {
 /** Builders and nested transactions ask the client of `tx` for their connection, and now get the lent one. COMMIT and ROLLBACK do not ask. */
 const routeThrough = (client: Client, lent: object): void => {
   const inherited = Object.getPrototypeOf(client) as Client;
-  client.acquireConnection = () => Promise.resolve(lent);
+  replaceMethod(client, 'acquireConnection', () => Promise.resolve(lent));
   for (const name of ['query', 'stream'] as const) {
     // The client's own method accepts only the original connection, whereas the inherited method accepts any.
     const forOriginal = client[name];
     const forAny = inherited[name];
-    client[name] = (connection, ...args) => {
+    replaceMethod(client, name, (connection, ...args) => {
       if (connection === lent) return forAny.call(client, connection, ...args);
       return forOriginal.call(client, connection, ...args);
-    };
+    });
   }
 };
 
 /** Checks the transactions that are nested in that of `client`, at any depth. */
 const refuseStricterIsolation = (client: Client, query: (text: string) => Promise<unknown>): void => {
   const nest = client.transaction.bind(client);
-  client.transaction = (...args) => {
+  replaceMethod(client, 'transaction', (...args) => {
     const nested = nest(...args);
     const savepoint = nested.savepoint.bind(nested);
     nested.savepoint = async (connection) => {
@@ -150,7 +151,7 @@ const refuseStricterIsolation = (client: Client, query: (text: string) => Promis
       return savepoint(connection);
     };
     return nested;
-  };
+  });
 };
 
 /** A view of `tx` in which some methods are replaced. Knex itself still needs the original methods. */

@@ -19,6 +19,7 @@ import {
   throwUncommitted,
   withoutCommit,
 } from './failures.js';
+import { replaceMethod } from './replace-method.js';
 
 interface Executor {
   readonly isTransaction: boolean;
@@ -171,7 +172,7 @@ const lend = <Tx extends Executor>(tx: Tx): Loan<Tx> => {
   });
   // Kysely has no public way to make a transaction with another executor. `withoutPlugins` makes one, so it is given the guarded
   // executor.
-  executor.withoutPlugins = () => guarded;
+  replaceMethod(executor, 'withoutPlugins', () => guarded);
   const lent = tx.withoutPlugins() as Tx;
   delete executor.withoutPlugins;
   return {

@@ -66,6 +66,7 @@ const sendOneByOne = async (client: Pick<Client, 'query'>, statements: readonly 
   return result?.rows ?? [];
 };
 
+const always = (): boolean => true;
 const planners = new WeakMap<object, PgPlans>();
 
 /** Sends several statements in one round trip, and keeps the plans of named ones if the connection is direct. */
@@ -159,7 +160,7 @@ export class PgPlans {
   ): Promise<Result | readonly Result[]> {
     return new Promise((resolve, reject) => {
       const query = new this.Query(text, values, (error, results) => (error ? reject(error) : resolve(results)));
-      query.requiresPreparation = () => true;
+      query.requiresPreparation = always;
       query.prepare = write;
       const returned: unknown = client.query(query);
       // A wrapper that drops the callback returns the result instead.

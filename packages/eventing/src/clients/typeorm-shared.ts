@@ -1,13 +1,17 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { DataSource, EntityManager, QueryRunner } from 'typeorm';
-import type { Middleware } from '../engine/middleware.js';
+import type { Middleware, MiddlewareCall } from '../engine/middleware.js';
 import { ignore } from './failures.js';
+import { replaceMethod } from './replace-method.js';
+
+type Call = MiddlewareCall<EntityManager>;
 
 /** A handler, or the work of one transaction. */
 interface Scope {
   /** It stays set after the transaction has ended, so that a late write of a failed handler is refused instead of committing by itself. */
   manager: EntityManager | undefined;
-  readonly signal: AbortSignal | undefined;
+  /** Its `signal` is read only when needed, because that creates it, and tells the library that the handler can be stopped. */
+  call: Call | undefined;
   hasSucceeded: boolean;
   /** The savepoints that are open, outermost first. */
   readonly open: Level[];
@@ -52,10 +56,10 @@ export class SharedTransactions {
     this.nestTransactionsOf(dataSource.manager);
   }
 
-  readonly middleware: Middleware<EntityManager> = ({ tx, signal, onTransaction }, next) => {
+  readonly middleware: Middleware<EntityManager> = (call, next) => {
     // A handler with `transaction: false` gets its transaction later, from `context.transaction(work)`.
-    onTransaction((manager) => this.enter(manager));
-    return this.inNewScope(next, tx, signal);
+    call.onTransaction((manager) => this.enter(manager));
+    return this.inNewScope(next, call);
   };
 
   get current(): EntityManager | undefined {
@@ -64,18 +68,20 @@ export class SharedTransactions {
 
   /** The abort signal of the handler that is running. */
   get signal(): AbortSignal | undefined {
-    return this.scope?.signal;
+    return this.scope?.call?.signal;
   }
 
   /** Code that continues after `work` does not see the scope. */
-  async inNewScope<Result>(work: () => Promise<Result>, manager?: EntityManager, signal?: AbortSignal): Promise<Result> {
-    const scope: Scope = { manager, signal, hasSucceeded: false, open: [], hasLostWork: false };
+  async inNewScope<Result>(work: () => Promise<Result>, call?: Call): Promise<Result> {
+    const scope: Scope = { manager: call?.tx, call, hasSucceeded: false, open: [], hasLostWork: false };
     const result = await this.levels.run({ scope, lastNested: Promise.resolve() }, work);
     if (scope.hasLostWork)
       throw new Error(
         'A nested transaction failed, and its rollback also undid statements that ran at the same time. So the whole transaction is rolled back. Await a nested transaction before you begin other database work',
       );
     scope.hasSucceeded = true;
+    // Before Node.js 24, every promise of the handler refers to its scope, and `pg` keeps some until a major collection.
+    scope.call = undefined;
     return result;
   }
 
@@ -91,7 +97,7 @@ export class SharedTransactions {
 
   nestTransactionsOf(manager: EntityManager): void {
     const transaction = manager.transaction.bind(manager) as (...args: unknown[]) => Promise<never>;
-    manager.transaction = (...args: unknown[]) => this.nest(() => transaction(...args));
+    replaceMethod(manager, 'transaction', (...args: unknown[]) => this.nest(() => transaction(...args)));
   }
 
   /** Runs work that opens a savepoint. Savepoints form a stack, so those that are begun together, as by `Promise.all`, take turns. */

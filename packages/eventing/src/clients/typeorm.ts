@@ -6,13 +6,17 @@ import {
   type DatabaseClient,
   type Loan,
   longestStatementMs,
+  type Statement,
   TransactionRequiredError,
+  type WithConnections,
 } from '../core/database-client.js';
 import type { WithMiddleware } from '../engine/middleware.js';
 import { endedByHandler, ignore, lastStatement, refuse, throwUncommitted, throwUnconnected } from './failures.js';
 import { checkNestedIsolation } from './isolation.js';
 import { PgLoan } from './pg-loan.js';
+import { PgPlans } from './pg-plans.js';
 import { abandonConnection, listenForErrors, PgSession } from './pg-session.js';
+import { replaceMethod } from './replace-method.js';
 import { lentRunners, SharedTransactions } from './typeorm-shared.js';
 
 /**
@@ -45,21 +49,22 @@ export const fromTypeOrm = (
       await release();
     }
   };
-  const client: DatabaseClient<EntityManager> & WithMiddleware<EntityManager> = {
+  const client: DatabaseClient<EntityManager> & WithMiddleware<EntityManager> & WithConnections<EntityManager> = {
     query: (statement) =>
       withRunner((runner, session) => session.run(statement, () => runner.query(statement.text, [...(statement.values ?? [])]))),
     transaction: (work, options) => {
       const inScope: typeof work = (tx) => SharedTransactions.find(dataSource)?.inNewScope(() => work(tx)) ?? work(tx);
       return withRunner((runner, session) => new Transaction(dataSource, runner, session).run(inScope, options?.signal));
     },
-    queryIn: async (tx: EntityManager | undefined, { text, values = [] }) => {
+    queryIn: async (tx: EntityManager | undefined, statement) => {
       const own = tx && transactions.get(tx);
-      if (own) return own.query(text, [...values]);
+      if (own) return own.query(statement);
       if (!tx?.queryRunner?.isTransactionActive) {
         throw new TransactionRequiredError('the entity manager that the callback of dataSource.transaction() receives');
       }
-      return tx.query(text, [...values]);
+      return tx.query(statement.text, [...(statement.values ?? [])]);
     },
+    connectionOf: (tx) => transactions.get(tx)?.session,
     lend: (tx) => transactions.get(tx)?.lend() ?? lendForeign(tx),
     ...(join && { createMiddleware: () => SharedTransactions.enable(dataSource).middleware }),
     abandon: async (tx, end) => {
@@ -81,22 +86,22 @@ const lendForeign = (tx: EntityManager): Loan<EntityManager> => {
   session.hasRollback = false;
   refuseStricterIsolation(runner);
   const release = runner.release.bind(runner);
-  runner.release = async () => {
+  replaceMethod(runner, 'release', async () => {
     // If a subscriber throws before ROLLBACK, TypeORM returns the open transaction to the pool, where the next user would commit it.
     if (runner.isTransactionActive && !runner.isReleased) await session.rollBack();
     return release();
-  };
+  });
   // TypeORM does not notice that COMMIT rolls back after a failed statement.
   return { tx, close: ignore, mayBeRestarted: () => session.hasRollback || session.status !== 'T' || !session.isAnswered };
 };
 
 const refuseStricterIsolation = (runner: Runner): void => {
   const start = runner.startTransaction.bind(runner);
-  runner.startTransaction = async (level) => {
+  replaceMethod(runner, 'startTransaction', async (level) => {
     // The savepoint comes first, because TypeORM rolls back after a failed start, which would otherwise end the outer transaction.
     await start(level);
     await checkNestedIsolation(level, (text) => runner.query(text));
-  };
+  });
 };
 
 /** The open transactions of eventing. */
@@ -133,7 +138,7 @@ class Transaction {
       if (this.isRejected) throw endedByHandler();
       session.checkNotRolledBack();
       // A handler's own COMMIT has committed the record of its event too.
-      if (await session.needsLastStatement()) await this.query(lastStatement).catch(throwUncommitted);
+      if (await session.needsLastStatement()) await this.query({ text: lastStatement }).catch(throwUncommitted);
       await this.end(() => runner.commitTransaction());
       session.checkCommitted();
       // An entity subscriber may have begun a transaction and not ended it. If it did so before the commit, TypeORM has only released a savepoint.
@@ -152,11 +157,15 @@ class Transaction {
     }
   }
 
-  query(text: string, values?: unknown[]): Promise<never[]> {
+  query(statement: Statement): Promise<never[]> {
     const { runner, session } = this;
     if (session.lost) return Promise.reject(session.lost);
     if (session.status === 'I') return refuse();
-    return this.asLibrary(() => runner.query(text, values) as Promise<never[]>).catch(session.throwFailure);
+    // The inbox record comes before any handler, so it can bypass TypeORM, which would have it planned each time.
+    const plans = statement.planKey === undefined ? undefined : PgPlans.of(session.client);
+    if (plans && plans.isDirect !== false) return plans.send(session.client, statement).catch(session.throwFailure);
+    const { text, values = [] } = statement;
+    return this.asLibrary(() => runner.query(text, [...values]) as Promise<never[]>).catch(session.throwFailure);
   }
 
   lend(): Loan<EntityManager> {

@@ -71,13 +71,12 @@ export class Signal {
   /** Resolves at the next notification, or after `ms` milliseconds. */
   async wait(ms: number): Promise<void> {
     if (!this.pending) {
+      let timeout: NodeJS.Timeout | undefined;
       await new Promise<void>((resolve) => {
-        const timeout = setTimeout(resolve, ms);
-        this.wake = () => {
-          clearTimeout(timeout);
-          resolve();
-        };
+        timeout = setTimeout(resolve, ms);
+        this.wake = resolve;
       });
+      clearTimeout(timeout);
     }
     this.wake = undefined;
     this.pending = false;

@@ -100,7 +100,7 @@ export interface Queryable {
 export interface Statement {
   readonly text: string;
   readonly values?: readonly (string | number | null)[];
-  /** Marks a frequent statement. `fromPg` has PostgreSQL keep its plan if the connection is direct. The other adapters ignore the name. */
+  /** Marks a frequent statement. `fromPg` has PostgreSQL keep its plan if the connection is direct. Other adapters may ignore the name. */
   readonly name?: string;
   /** Like `name`, for a statement whose text changes now and then. Only the plan of the latest text is kept. */
   readonly planKey?: string | undefined;

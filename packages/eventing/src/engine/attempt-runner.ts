@@ -203,11 +203,11 @@ export class AttemptRunner {
       isLastAttempt: isLastDelivery && numberSinceDelay(message) >= policy.immediateTries,
       postponements: failedAttempts === 0 ? (message.postponed?.times ?? 0) : 0,
     };
-    if (onStart)
-      attempt.onStart = () => {
-        for (const { task } of tasks) task.message.onStart?.();
-        onStart();
-      };
+    const noteStart = (): void => {
+      for (const { task } of tasks) task.message.onStart?.();
+      onStart?.();
+    };
+    if (onStart) attempt.onStart = noteStart;
     this.attempts.set(attempt, tasks);
     for (const { task } of tasks) if (task.message.claim) task.message.claim.attempt = attempt;
     timerPriority?.noteAttempt(work.isUrgent === true, numberOf(message) > 1);
@@ -216,7 +216,11 @@ export class AttemptRunner {
   }
 
   private end(attempt: Attempt, began: number, error?: unknown): void {
-    if (!this.attempts.delete(attempt)) return;
+    const tasks = this.attempts.get(attempt);
+    if (!tasks) return;
+    this.attempts.delete(attempt);
+    // A claim lives long enough to reach V8's old generation, where it would keep the attempt in memory.
+    for (const { task } of tasks) if (task.message.claim) task.message.claim.attempt = undefined;
     countRunning(-1);
     // Its handler may still wait for a connection that was lost.
     if (attempt.isRunning && isError(error)) attempt.abandon(error);

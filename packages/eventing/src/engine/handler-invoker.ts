@@ -154,16 +154,13 @@ export class HandlerInvoker<Tx> {
   private async callThrough(middleware: readonly Middleware<Tx>[], call: Call<Tx>): Promise<void> {
     const { attempt, events, prepared, mode } = call;
     const setUps = new SetUps<Tx>();
-    const middlewareCall: MiddlewareCall<Tx> = {
+    const middlewareCall: MiddlewareCall<Tx> = withSignal(attempt, {
       consumer: this.name,
       events: prepared.map(({ event }) => ({ ...event })) as [WithExtensions<CloudEvent>],
       attempt: Math.max(...events.map(attempt.numberOf)),
-      get signal() {
-        return attempt.signal;
-      },
-      ...(mode.type === 'with-transaction' && { tx: mode.tx }),
       onTransaction: setUps.add,
-    };
+      ...(mode.type === 'with-transaction' && { tx: mode.tx }),
+    });
     await throughMiddleware(middleware, middlewareCall, async () => {
       setUps.close();
       if (mode.type === 'with-transaction') {
@@ -194,13 +191,24 @@ export class HandlerInvoker<Tx> {
 
   /** The arguments that follow the event: `tx` and the context, or only the context. */
   private argumentsOf({ attempt, first, mode }: Call<Tx>): readonly unknown[] {
-    const context = {
-      get signal() {
-        return attempt.signal;
-      },
-    };
+    const context = withSignal(attempt, {});
     if (!this.takesBatches) Object.assign(context, { attempt: attempt.numberOf(first) }, attempt.progress);
     if (mode.type === 'with-transaction') return [mode.tx, context];
     return [Object.assign(context, { transaction: mode.transaction })];
   }
 }
+
+const attemptKey = Symbol('attempt');
+
+function readSignal(this: { readonly [attemptKey]: Attempt }): AbortSignal {
+  return this[attemptKey].signal;
+}
+
+/**
+ * Adds `signal` as an own property, so that a spread copies it. All objects share one getter, because V8 would put each new getter into its old
+ * generation, where it would keep the whole attempt in memory until a major collection.
+ */
+const withSignal = <Fields extends object>(attempt: Attempt, fields: Fields): Fields & Pick<Attempt, 'signal'> => {
+  Object.defineProperty(fields, attemptKey, { value: attempt });
+  return Object.defineProperty(fields as never, 'signal', { get: readSignal, enumerable: true, configurable: true });
+};

@@ -246,7 +246,7 @@ export class Slots implements Load {
       this.bytes.running.add(slot.bytes);
       const [first] = slot.tasks;
       if (first?.task.message.turn) this.beginTurns(slot, first.task.message.turn);
-      if (first && batchSize === 1) first.reserveNext = (test) => this.reserveNext(slot, first, test);
+      if (first && batchSize === 1) first.reserveNext = this.reserveNext.bind(this, slot, first);
       scheduler.run(slot.tasks).then(
         () => this.free(slot),
         (error: unknown) => this.fail(slot, error),

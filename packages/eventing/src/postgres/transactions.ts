@@ -25,6 +25,7 @@ import {
   type Statement,
   throwOutage,
   TransactionRequiredError,
+  type WithConnections,
 } from '../core/database-client.js';
 import { isError } from '../core/realms.js';
 import { toReadable, toText } from '../core/thrown.js';
@@ -46,6 +47,9 @@ export interface HandlerTransaction<Tx> {
 
 /** It must begin by calling `steps.query`. */
 type Work<Tx, Result> = (steps: HandlerTransaction<Tx>) => Promise<Result>;
+
+/** Called just before COMMIT, with the tag of the connection's next transaction. */
+type PlanNext<Tx> = (tag: string) => NextTransaction<Tx> | undefined;
 
 const rollbackMs = 2_000;
 const startsWithQueryIn = { startsWithQueryIn: true };
@@ -91,11 +95,8 @@ export class Transactions<Tx> {
     try {
       attempt.check();
       if (this.unended.length > 0) await this.endUnended(attempt);
-      if (first) {
-        transaction.plan.opened = this.handover.take(first.own);
-        transaction.planNext = (nextTag) => this.planNext(transaction, attempt, first, nextTag);
-      }
-      const result = await transaction.run(work);
+      transaction.plan.opened = first && this.handover.take(first.own);
+      const result = await transaction.run(work, (nextTag) => first && this.planNext(transaction, attempt, first, nextTag));
       if (transaction.isInDoubt) await this.expectCommitted(transaction);
       return result;
     } catch (error) {
@@ -137,12 +138,13 @@ export class Transactions<Tx> {
       this.waiting.push(take);
       // A handler with `transaction: false` is already running when it asks for a transaction, so its wait cannot be called off.
       if (attempt.begunAt !== undefined) return;
-      attempt.stopWaiting = () => {
+      const stop = (): void => {
         attempt.stopWaiting = undefined;
         attempt.heldBack = 1;
         this.waiting.splice(this.waiting.indexOf(take), 1);
         reject(new Error('no transaction is free'));
       };
+      attempt.stopWaiting = stop;
     });
   }
 
@@ -275,8 +277,8 @@ export class Transactions<Tx> {
 }
 
 /**
- * The tag that each idle `tx` will use in its next transaction. With `pg`, a `tx` is a connection, and it can keep the plan of a
- * tagged statement only if its tag stays the same. Other clients never pass the same `tx` twice.
+ * The tag that each idle connection will use in its next transaction, because it can keep the plan of a tagged statement only if its tag stays
+ * the same. Unless the adapter names the connection, `tx` stands for it, as with `pg`. Other clients never pass the same `tx` twice.
  */
 const ownTags = new WeakMap<object, string>();
 
@@ -374,8 +376,6 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
   ended: Promise<void> = Promise.resolve();
   readonly commits: CombinedCommits<Tx> | undefined;
   readonly plan: CommitPlan<Tx> = {};
-  /** Called just before COMMIT, with the tag of the connection's next transaction. */
-  planNext: ((tag: string) => NextTransaction<Tx> | undefined) | undefined;
   private isOpen = false;
   private hasHandlerSucceeded = false;
   private probing: Promise<unknown> | undefined;
@@ -396,7 +396,7 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
     this.commits = findCombinedCommits(client);
   }
 
-  run<Result>(work: Work<Tx, Result>): Promise<Result> {
+  run<Result>(work: Work<Tx, Result>, planNext: PlanNext<Tx>): Promise<Result> {
     return new Promise((resolve, reject) => {
       const end = (): void => {
         this.isOpen = false;
@@ -405,7 +405,7 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
       };
       this.reject = reject;
       this.phase = 'begin';
-      this.ended = this.transact((tx) => this.within(tx, work)).then(
+      this.ended = this.transact((tx) => this.within(tx, work, planNext)).then(
         (result) => {
           end();
           resolve(result);
@@ -518,10 +518,10 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
     return this.client.transaction(work, this.client.lend && startsWithQueryIn);
   }
 
-  private async within<Result>(tx: Tx, work: Work<Tx, Result>): Promise<Result> {
+  private async within<Result>(tx: Tx, work: Work<Tx, Result>, planNext: PlanNext<Tx>): Promise<Result> {
     if (this.isGivenUp) throw noAnswer();
     this.enter(tx);
-    const key = Object(tx) as object;
+    const key = (this.client as WithConnections<Tx>).connectionOf?.(tx) ?? (Object(tx) as object);
     const ownTag = ownTags.get(key);
     ownTags.delete(key);
     this.tag = ownTag ?? this.tag;
@@ -533,7 +533,7 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
       // An abandoned handler keeps its phase, because it may still be running a statement, and `end` cancels none in the phase `commit`.
       if (this.phase !== 'handler') this.phase = 'commit';
       const nextTag = ownTags.get(key);
-      if (nextTag && this.phase === 'commit' && !this.isInDoubt) this.plan.next = this.planNext?.(nextTag);
+      if (nextTag && this.phase === 'commit' && !this.isInDoubt) this.plan.next = planNext(nextTag);
       this.result = result;
       return result;
     } catch (error) {

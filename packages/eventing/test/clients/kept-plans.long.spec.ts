@@ -1,13 +1,16 @@
 import { expect } from 'chai';
 import pg from 'pg';
+import { DataSource } from 'typeorm';
 import { fromPg } from '../../src/clients/pg.js';
 import { planForLargeTables } from '../../src/clients/pg-plans.js';
+import { fromTypeOrm } from '../../src/clients/typeorm.js';
+import { createEventing } from '../../src/index.js';
 import { pageAt } from '../../src/outbox/log-scan.js';
 import { withServices } from '../features/jobs/support.js';
 import { subjects, writeEffect } from '../support/services.js';
 import { divide, keptPlans, withConnection } from './kept-plans.js';
 
-describe('The plans that fromPg keeps', () => {
+describe('The plans that an adapter keeps', () => {
   it(
     'are made with settings that do not reach the statements of the application',
     withServices(({ url }) =>
@@ -80,6 +83,32 @@ describe('The plans that fromPg keeps', () => {
       expect(Math.max(...seen.map((plans) => plans.length))).to.equal(1);
       // The first transaction of a connection borrows its mark.
       expect(new Set(seen.flat().map(({ pid, name }) => `${pid} ${name}`)).size).to.be.within(1, 2 * 6);
+    }),
+  );
+
+  it(
+    'include one for the inbox record with TypeORM',
+    withServices(async (services) => {
+      const dataSource = await new DataSource({ type: 'postgres', url: services.url, poolSize: 6 }).initialize();
+      const shop = createEventing({
+        service: 'plans',
+        broker: 'postgres',
+        database: fromTypeOrm(dataSource),
+        maxTransactions: 4,
+      });
+      const seen: { pid: number; name: string }[][] = [];
+      shop.on('plan.made', async (_event, tx) => {
+        const text = `select pg_backend_pid() as pid, name from pg_prepared_statements where statement ~ 'add_event_to_inbox'`;
+        seen.push(await tx.query(text));
+      });
+      await shop.start();
+      const events = subjects(200).map((subject) => ({ type: 'plan.made', subject, data: {} }));
+      await dataSource.transaction((tx) => shop.publish(tx, events));
+      await shop.idle();
+      await shop.stop();
+      await dataSource.destroy();
+      expect(seen.flat().length).to.be.greaterThan(150);
+      expect(new Set(seen.flat().map(({ pid, name }) => `${pid} ${name}`)).size).to.be.within(1, 6);
     }),
   );
 

@@ -133,6 +133,21 @@ describe('Middleware', () => {
       expect(outcomes).to.deep.equal(['HandlerTimeout: the handler timed out after 1 ms (timeoutMs)']);
     });
 
+    it('keeps the signal in a copy of the call or of the context', async () => {
+      const shop = services.open();
+      const signals: unknown[] = [];
+      shop.use((call, next) => (signals.push(call.signal, { ...call }.signal), next()));
+      shop.on('thing.made', async (event, tx, context) => {
+        signals.push({ ...context }.signal, (Object.create(context) as typeof context).signal, new Proxy(context, {}).signal);
+        await writeEffect(event, tx);
+      });
+      await shop.start();
+      await services.publish(shop, ['a']);
+      await services.effects(1);
+      expect([signals.length, new Set(signals).size]).to.deep.equal([5, 1]);
+      expect(signals[0]).to.be.instanceOf(AbortSignal);
+    });
+
     it('finishes a call that a pause meets in the middleware', async () => {
       const [entered, paused] = [gate(), gate()];
       const shop = services.open().on('thing.made', writeEffect);
