@@ -22,6 +22,7 @@ const SUITES = {
   jobs: 'workers with and without group, priorityBy and trackJobs, against pg-boss',
   drain: 'a backlog in RabbitMQ, against amqplib with the same transaction',
   distant: 'jobs and drain, with every answer of the database a millisecond late',
+  survivors: "the bytes per job and per order that outlive V8's young generation",
   shop: 'a storefront and a warehouse at the gateway',
   replicas: 'the delay of an order in a quiet shop, with one and two replicas',
   lifecycle: 'from POST /api/orders to the delivered order and its voucher',
@@ -46,7 +47,7 @@ Usage: npm run bench -- [SUITE...] [--rounds N] [--size N] [--long] [--last-rele
   --rounds N      rounds of each suite (default 5); jobs, drain and distant run three short rounds for each
   --size N        orders or messages per round (default: each suite has its own)
   --long          growth: also measure after ten times as many orders
-  --last-release  shop, replicas, jobs, drain, fairness: also run the last release, and compare
+  --last-release  shop, replicas, jobs, drain, fairness, survivors: also run the last release, and compare
   --pooler        shop, replicas: also run behind PgBouncer, and compare
   --json FILE     write the results to FILE
   --write         replace the results of these suites in docs/benchmarks.md or tools/bench/README.md,

@@ -16,6 +16,7 @@ import { relay } from './suites/relay.js';
 import { sagas } from './suites/sagas.js';
 import { replicas, shop } from './suites/shop.js';
 import { snapshot } from './suites/snapshot.js';
+import { survivors } from './suites/survivors.js';
 import { transaction } from './suites/transaction.js';
 import { wake } from './suites/wake.js';
 
@@ -33,6 +34,7 @@ export const suites = {
   jobs,
   drain,
   distant,
+  survivors,
   shop,
   replicas,
   lifecycle,

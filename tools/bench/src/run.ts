@@ -13,7 +13,7 @@ export interface BenchOptions {
   readonly size?: number | undefined;
   /** Also measure `growth` after ten times as many orders. */
   readonly long?: boolean;
-  /** Also run `shop`, `replicas`, `jobs`, `drain` and `fairness` on the last release. */
+  /** Also run `shop`, `replicas`, `jobs`, `drain`, `fairness` and `survivors` on the last release. */
   readonly lastRelease?: boolean;
   /** Also run `shop` and `replicas` behind PgBouncer. */
   readonly pooler?: boolean;

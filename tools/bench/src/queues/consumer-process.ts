@@ -10,6 +10,8 @@ export interface Usage {
   readonly startedAt: number;
   /** To PostgreSQL, on all its connections. */
   readonly roundTrips: number;
+  /** Of all its threads. */
+  readonly cpuMicroseconds: number;
   /** The most memory that the process has ever had. */
   readonly peakMb: number;
 }
@@ -24,9 +26,12 @@ export class ConsumerProcess {
   constructor(
     readonly name: ContenderName,
     release?: string,
+    nodeOptions = process.env['NODE_OPTIONS'],
   ) {
     this.modules = release === undefined ? new URL('../', import.meta.url) : copyIntoRelease(release);
-    this.child = fork(new URL('queues/consumer-program.js', this.modules), [name]);
+    this.child = fork(new URL('queues/consumer-program.js', this.modules), [name], {
+      env: { ...process.env, NODE_OPTIONS: nodeOptions },
+    });
     this.exited = once(this.child, 'exit');
   }
 

@@ -8,6 +8,7 @@ import { type ContenderName, loadContender, openPool } from './contenders.js';
 
 let startedAt = 0;
 let roundTrips = 0;
+let cpuAtStart = process.cpuUsage();
 
 // PostgreSQL ends each round trip with ReadyForQuery. Some contenders open their own connections, so this counts on all of them.
 pg.Connection.prototype.emit = function (this: pg.Connection, name: string | symbol, ...values: unknown[]): boolean {
@@ -24,7 +25,9 @@ for await (const [request] of on(process, 'message') as AsyncIterable<[Setup | '
     const pool = await openPool(request);
     startedAt = Date.now();
     roundTrips = 0;
+    cpuAtStart = process.cpuUsage();
     stops.push(await contender.consume(request, pool), () => pool.end());
   }
-  process.send?.({ startedAt, roundTrips, peakMb: peakMemoryMb() } satisfies Usage);
+  const { user, system } = process.cpuUsage(cpuAtStart);
+  process.send?.({ startedAt, roundTrips, cpuMicroseconds: user + system, peakMb: peakMemoryMb() } satisfies Usage);
 }

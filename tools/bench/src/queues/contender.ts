@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Pool, PoolClient, QueryResult } from 'pg';
+import type { DataSource } from 'typeorm';
 
 /** What a consumer does with each message before it writes a row. */
 export interface Workload {
@@ -22,7 +23,7 @@ export interface Workload {
   readonly isOneStatement?: boolean;
   /** Every answer of the database to the consumer is delayed by a millisecond. */
   readonly isDistant?: boolean;
-  /** For Ordermill: its database client. Default `pg`. */
+  /** For Ordermill and pg-boss: the client of the handler's transaction. Default `pg`. */
   readonly client?: 'typeorm';
 }
 
@@ -112,6 +113,20 @@ const writeInTransaction = async (pool: Pool, message: Message, started: number)
     tx.release();
   }
 };
+
+/** TypeORM is loaded late, so that it does not count towards the memory of other measurements. */
+export const openDataSource = async ({ databaseUrl }: Setup): Promise<DataSource> => {
+  const typeorm = await import('typeorm');
+  return new typeorm.DataSource({ type: 'postgres', url: databaseUrl, poolSize }).initialize();
+};
+
+export const handleOnceWithTypeOrm = (dataSource: DataSource, message: Message): Promise<void> =>
+  dataSource.transaction(async (manager) => {
+    const added = await manager.query<unknown[]>('insert into handled values ($1) on conflict do nothing returning n', [
+      message.n,
+    ]);
+    if (added.length === 1) await write(manager, [message]);
+  });
 
 export const handleOnce = async (workload: Workload, pool: Pool, message: Message): Promise<void> => {
   const started = await callOut(workload, message);

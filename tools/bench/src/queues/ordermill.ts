@@ -8,6 +8,7 @@ import {
   concurrency,
   type Contender,
   type Message,
+  openDataSource,
   poolSize,
   type Producer,
   type Setup,
@@ -40,10 +41,8 @@ const optionsOf = ({ ordered = false, feature, slots }: Setup): Omit<ConsumerOpt
   ...(slots && { concurrency: slots }),
 });
 
-/** TypeORM is loaded late, so that it does not count towards the memory of other measurements. */
 const consumeWithTypeOrm = async (setup: Setup, broker: string): Promise<Stop> => {
-  const { DataSource } = await import('typeorm');
-  const dataSource = await new DataSource({ type: 'postgres', url: setup.databaseUrl, poolSize }).initialize();
+  const dataSource = await openDataSource(setup);
   const database = fromTypeOrm(dataSource);
   const eventing = createEventing({ service: 'billing', namespace: setup.name, broker, database, onError });
   eventing.consumer('work', optionsOf(setup)).on(type, async (event: CloudEvent<Message>, manager) => {

@@ -6,7 +6,9 @@ import {
   concurrency,
   type Contender,
   handleOnce,
+  handleOnceWithTypeOrm,
   type Message,
+  openDataSource,
   poolSize,
   type Setup,
   waits,
@@ -56,6 +58,9 @@ export const contender: Contender = {
     await boss.createQueue(setup.name, { notify, policy: setup.ordered ? 'key_strict_fifo' : 'standard' });
     const polling = { burstWhenBatchFull: true, pollingIntervalSeconds: 0.5, notifyPollingIntervalSeconds: 0.5 };
     const limit = pLimit(setup.slots ?? (waits(setup) ? concurrency : Infinity));
+    const dataSource = setup.client === 'typeorm' ? await openDataSource(setup) : undefined;
+    const handle = (message: Message): Promise<void> =>
+      dataSource ? handleOnceWithTypeOrm(dataSource, message) : handleOnce(setup, pool, message);
     const options = {
       ...chooseWorkers(setup),
       ...polling,
@@ -68,9 +73,12 @@ export const contender: Contender = {
       });
     else
       await boss.work<Message>(setup.name, options, async (jobs) => {
-        await Promise.all(messagesOf(jobs).map((message) => limit(handleOnce, setup, pool, message)));
+        await Promise.all(messagesOf(jobs).map((message) => limit(handle, message)));
       });
-    return () => boss.stop();
+    return async () => {
+      await boss.stop();
+      await dataSource?.destroy();
+    };
   },
 
   produce: async (setup) => {

@@ -11,6 +11,8 @@ export interface QueueOptions extends Workload {
   readonly contender: ContenderName;
   /** For Ordermill: the release whose library runs. Default: this checkout's. */
   readonly release?: string;
+  /** `NODE_OPTIONS` of the consumer's process. */
+  readonly nodeOptions?: string;
 }
 
 /** A queue with a database and a process of its own, whose consumer is stopped between measurements. */
@@ -21,11 +23,11 @@ export interface Queue extends Trial {
 export const withQueue = <Result>(
   bench: Bench,
   name: string,
-  { contender, release, ...workload }: QueueOptions,
+  { contender, release, nodeOptions, ...workload }: QueueOptions,
   use: (queue: Queue) => Promise<Result>,
 ): Promise<Result> => {
   const run = async (trial: Trial): Promise<Result> => {
-    const consumer = new ConsumerProcess(contender, release);
+    const consumer = new ConsumerProcess(contender, release, nodeOptions);
     try {
       if (contender === 'amqplib by hand')
         await withChannel(bench.brokerUrl, (channel) => bindQueue(channel, name, `${name}.events`));

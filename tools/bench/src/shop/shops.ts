@@ -15,6 +15,8 @@ export interface ShopSetup {
   readonly isPooled?: boolean;
   /** Keeps the whole shop in one database. */
   readonly isShared?: boolean;
+  /** `NODE_OPTIONS` of the shop's processes. */
+  readonly nodeOptions?: string;
 }
 
 export interface RunningShop {
@@ -52,7 +54,12 @@ export const withShop = async <Result>(
     const broker = setup.mode === 'separate processes' ? await startRabbitmq() : undefined;
     if (broker) stops.push(() => broker.kill());
 
-    const env = { ...settings, DATABASE_URL: (pooler ?? postgres).url, ...(setup.isShared && { DATABASE_LAYOUT: 'shared' }) };
+    const env = {
+      ...settings,
+      DATABASE_URL: (pooler ?? postgres).url,
+      ...(setup.isShared && { DATABASE_LAYOUT: 'shared' }),
+      ...(setup.nodeOptions && { NODE_OPTIONS: setup.nodeOptions }),
+    };
     const { gateway, processes } = broker
       ? await System.start({ ...setup, env: { ...env, AMQP_URL: broker.url }, signal: bench.signal })
       : await startOneProcess(setup.checkout, env, bench.signal);

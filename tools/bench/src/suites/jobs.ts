@@ -5,8 +5,15 @@ import { clear, fill, type Queue, type QueueOptions, withTurns } from '../queues
 import { takeEffects, untilRows } from '../queues/trial.js';
 import { type Bench, compare, type Suite } from '../run.js';
 import { atLeast, atMost, type Check, figure, figuresOf, ratios, unpublished } from '../statistics.js';
+import { cpuSeconds } from '../usage.js';
 
-type Unit = 'jobs/s' | 'round trips per job' | 'bytes of WAL per job' | 'MB';
+type Unit =
+  | 'jobs/s'
+  | 'µs of Node.js per job'
+  | 'µs of PostgreSQL per job'
+  | 'round trips per job'
+  | 'bytes of WAL per job'
+  | 'MB';
 
 const backlog = { handler: 'single', isSaturated: true, hasBacklog: true, slots: 18 } as const;
 const batches = { handler: 'batch', isSaturated: true, hasBacklog: true } as const;
@@ -20,6 +27,7 @@ const boss = { ...backlog, contender: 'pg-boss' } as const;
 const byHand = { ...backlog, contender: 'amqplib by hand' } as const;
 /** Contenders that are compared take their turns close to each other. */
 const jobQueues = {
+  'pg-boss, TypeORM': { ...boss, client: 'typeorm' },
   'Ordermill, TypeORM': { ...ours, client: 'typeorm' },
   Ordermill: ours,
   'pg-boss': boss,
@@ -33,7 +41,12 @@ const jobQueues = {
 
 /** The rates of workers with and without the options of a job queue, against pg-boss with the same work. */
 export const jobs: Suite = async (bench) => {
-  const { checks, compareRates } = await race(bench, jobQueues, ['Ordermill', 'Ordermill, `trackJobs`', 'Ordermill, `group`']);
+  const { checks, compareRates } = await race(bench, jobQueues, [
+    'Ordermill',
+    'Ordermill, TypeORM',
+    'Ordermill, `trackJobs`',
+    'Ordermill, `group`',
+  ]);
   return [
     ...checks,
     atLeast(1, '× pg-boss, without options', compareRates('Ordermill', 'pg-boss')),
@@ -44,6 +57,7 @@ export const jobs: Suite = async (bench) => {
     ),
     atLeast(0.7, '× pg-boss, with `trackJobs`', compareRates('Ordermill, `trackJobs`', 'pg-boss')),
     figure('× pg-boss, with `priorityBy`', compareRates('Ordermill, `priorityBy`', 'pg-boss')),
+    figure('× pg-boss, both with TypeORM', compareRates('Ordermill, TypeORM', 'pg-boss, TypeORM')),
     atLeast(0.85, '× the rate with `pg`, with TypeORM', compareRates('Ordermill, TypeORM', 'Ordermill')),
     figure('× the rate without options, with `onBatch`', compareRates('Ordermill, `onBatch`', 'Ordermill')),
     figure('× pg-boss with one transaction per batch, with `onBatch`', compareRates('Ordermill, `onBatch`', 'pg-boss, batches')),
@@ -86,7 +100,7 @@ export const distant: Suite = async (bench) => {
       compareRates('Ordermill, `onBatch`', 'pg-boss, batches'),
     ),
     atLeast(1.2, '× amqplib by hand, on RabbitMQ', compareRates('Ordermill on RabbitMQ', 'amqplib by hand')),
-    figure('× pg-boss, with TypeORM', compareRates('Ordermill, TypeORM', 'pg-boss')),
+    figure('× pg-boss, both with TypeORM', compareRates('Ordermill, TypeORM', 'pg-boss, TypeORM')),
     figure('× pg-boss with one statement and no transaction', compareRates('Ordermill', 'pg-boss, one statement')),
   ];
 };
@@ -154,9 +168,12 @@ const workOff = async (queue: Queue, count: number): Promise<Record<Unit, number
   await fill(queue, count, (n) => ({ n, subject: `tenant-${n % tenants}` }));
   const walBefore = await readWalBytes(queue);
   const proxy = setup.isDistant ? await delayAnswers(setup.databaseUrl) : undefined;
+  const postgresPid = await readPostgresPid(queue);
+  const postgresSecondsBefore = cpuSeconds(postgresPid);
   await consumer.start({ ...setup, databaseUrl: proxy?.url ?? setup.databaseUrl });
   await consumer.during(untilRows(pool, 'effects', count));
-  const { startedAt, roundTrips, peakMb } = await consumer.stop();
+  const { startedAt, roundTrips, cpuMicroseconds, peakMb } = await consumer.stop();
+  const postgresSeconds = cpuSeconds(postgresPid) - postgresSecondsBefore;
   proxy?.close();
   const walBytes = (await readWalBytes(queue)) - walBefore;
   const effects = await takeEffects(queue, count);
@@ -164,6 +181,8 @@ const workOff = async (queue: Queue, count: number): Promise<Record<Unit, number
   const ms = Math.max(...effects.slice(-backlog.slots).map(({ written }) => Number(written))) - startedAt;
   return {
     'jobs/s': (count * 1_000) / ms,
+    'µs of Node.js per job': cpuMicroseconds / count,
+    'µs of PostgreSQL per job': (postgresSeconds * 1e6) / count,
     'round trips per job': roundTrips / count,
     'bytes of WAL per job': walBytes / count,
     MB: peakMb,
@@ -172,3 +191,6 @@ const workOff = async (queue: Queue, count: number): Promise<Record<Unit, number
 
 const readWalBytes = async ({ pool }: Queue): Promise<number> =>
   Number((await pool.query<{ bytes: string }>(`select pg_current_wal_insert_lsn() - '0/0' as bytes`)).rows[0]?.bytes);
+
+const readPostgresPid = async ({ pool }: Queue): Promise<number> =>
+  Number.parseInt((await pool.query<{ file: string }>(`select pg_read_file('postmaster.pid') as file`)).rows[0]?.file ?? '', 10);

@@ -44,6 +44,7 @@ export const shop = async (bench: Bench): Promise<readonly Check[]> => {
       ...unpublished([
         ...figuresOf(`${mode}, ${release}`, released),
         atLeast(1, `× the rate of ${release}, ${mode}`, rates),
+        atMost(1, `× the memory of ${release}, ${mode}`, ratios(current['MB for Ordermill'], released['MB for Ordermill'])),
         atMost(1, `× the time of ${release} to confirm a single order, ${mode}`, delays),
       ]),
     );
