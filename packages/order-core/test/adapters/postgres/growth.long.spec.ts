@@ -60,7 +60,7 @@ const literalOf = (value: unknown): string => {
 };
 
 /** The pages that the statement of a list reads, with the generic plan that the service uses. */
-const buffersOf = async (database: Database, query: Partial<OrderListQuery>): Promise<number> => {
+const buffersOf = async (database: Database, query: Partial<OrderListQuery>, userId?: string): Promise<number> => {
   let buffers = 0;
   const explain = async ({ text, values = [] }: Parameters<Database['query']>[0]): Promise<[]> => {
     const given = values.length > 0 ? `(${values.map(literalOf).join()})` : '';
@@ -73,7 +73,7 @@ const buffersOf = async (database: Database, query: Partial<OrderListQuery>): Pr
   };
   const explained = Object.create(database, { query: { value: explain } }) as Database;
   const keys = { catchUp: () => Promise.resolve() } as OrderKeys;
-  await new PostgresOrderQueries(explained, keys).list(undefined, { limit: 5, ...query });
+  await new PostgresOrderQueries(explained, keys).list(userId, { limit: 5, ...query });
   return buffers;
 };
 
@@ -101,6 +101,19 @@ describe('Lists of orders', () => {
       await database.pool.query(`update orders set user_id = 'storefront'`);
       await database.pool.query('vacuum analyze');
       expect(await buffersOf(database, { search: 'unknown' })).to.be.below(withManyUsers + 20);
+    } finally {
+      await database.close();
+    }
+  });
+
+  it('read few pages for another customer or status, when the statistics know only one of each', async () => {
+    const { database } = await openTestDatabase(orderModule);
+    try {
+      await database.pool.query(`${generate(301, 5_000)}; update orders set user_id = 'storefront'`);
+      await database.pool.query('vacuum analyze');
+      expect(await buffersOf(database, {}, 'ada')).to.be.within(1, 10);
+      expect(await buffersOf(database, { status: 'cancelled' })).to.be.within(1, 10);
+      expect(await buffersOf(database, { status: 'cancelled' }, 'storefront')).to.be.within(1, 10);
     } finally {
       await database.close();
     }

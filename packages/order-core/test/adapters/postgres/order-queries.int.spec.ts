@@ -123,4 +123,11 @@ describe('orders in PostgreSQL', () => {
     await repository.change(idOf(2), (order) => decide({ type: 'cancel', reason: 'cancelled_by_user', actor: 'ada', at }, order));
     expect(await timers()).to.deep.equal([]);
   });
+
+  it("finds a customer's orders whatever characters the id has", async () => {
+    const userIds = ["o'brien", 'domain\\', '$1 ü'];
+    for (const [index, userId] of userIds.entries()) await place(200 + index, userId);
+    for (const [index, userId] of userIds.entries())
+      expect((await queries.list(userId, { limit: 5 })).data.map(({ id }) => id)).to.deep.equal([idOf(200 + index)]);
+  });
 });
