@@ -277,10 +277,11 @@ const prepareAction = async (
   }
 };
 
-/** The event of a letter as the consumer's inbox knows it. Undefined if the message is not an event. */
+/** The event of a letter as the consumer's inbox knows it, without its data, which can fill the heap. Undefined if the message is not an event. */
 const identifyEvent = ({ body, source, eventId: id }: DeadLetter): DiscardedEvent | undefined => {
   const event = readEnvelope(body);
-  return source && id ? { ...event, source, id } : event;
+  const identity = event && { source: event.source, id: event.id, time: event.time };
+  return source && id ? { ...identity, source, id } : identity;
 };
 
 /** After a dead-letter queue was purged, the failed event of an ordered consumer still holds its subject. Throws `dead_letter_not_found`. */
