@@ -257,9 +257,8 @@ const prepareAction = async (
   action: 'redrive' | 'edit' | 'discard',
   actor: string,
 ): Promise<void> => {
-  const at = new Date();
   const entryIds = await database.record(
-    letters.map(({ id, eventId, type }) => ({ at, actor, action, letterId: id, eventId, eventType: type })),
+    letters.map(({ id, eventId, type }) => ({ actor, action, letterId: id, eventId, eventType: type })),
   );
   const events = letters.flatMap((letter) => identifyEvent(letter) ?? []);
   if (action === 'discard') {
