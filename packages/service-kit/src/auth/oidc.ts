@@ -41,12 +41,9 @@ const isUserId = (value: unknown): value is string =>
 export class OidcAuthenticator extends Authenticator {
   private readonly keys: ProviderKeys;
 
-  constructor(
-    private readonly settings: OidcSettings,
-    options: ProviderKeysOptions = {},
-  ) {
+  constructor(private readonly settings: OidcSettings) {
     super();
-    this.keys = new ProviderKeys(settings.issuer, options);
+    this.keys = new ProviderKeys(settings.issuer);
   }
 
   override async authenticate(credential: string, onRefusal?: (reason: string) => void): Promise<Principal | undefined> {
@@ -95,7 +92,7 @@ const explainRefusal = (error: unknown): string => {
 
 /** Tries to fetch the provider's keys until that works or the process stops, and logs each failure. Never rejects. */
 export const reachProvider = async (issuer: string, log: Logger, stopping: AbortSignal): Promise<void> => {
-  const keys = new ProviderKeys(issuer, {});
+  const keys = new ProviderKeys(issuer);
   for (let attempt = 0; !stopping.aborted; attempt += 1) {
     try {
       await keys.load();
@@ -153,13 +150,10 @@ const claimAt = (claims: Claims, path: string): unknown => {
 
 const isObject = (value: unknown): value is Claims => typeof value === 'object' && value !== null;
 
-export interface ProviderKeysOptions {
-  /** Shortest time between two requests for unknown keys, default 30 s. */
-  readonly cooldownMs?: number;
-  /** Age at which keys are fetched again, default 10 min. */
-  readonly freshMs?: number;
-}
-
+/** Shortest time between two requests for unknown keys. */
+const cooldownMs = 30_000;
+/** Age at which keys are fetched again. */
+const freshMs = 600_000;
 const timeoutMs = 5_000;
 const pauseAfterFailureMs = 1_000;
 
@@ -171,16 +165,13 @@ class ProviderKeys {
   private fetchedAt = 0;
   private failure: { readonly at: number; readonly error: unknown } | undefined;
 
-  constructor(
-    private readonly issuer: string,
-    private readonly options: ProviderKeysOptions,
-  ) {}
+  constructor(private readonly issuer: string) {}
 
   /** Finds the key of a token. Rejects with `identity_provider_unavailable` when the key is unknown and cannot be fetched. */
   readonly find: JWTVerifyGetKey = async (header, token) => {
     try {
       const keys = await (this.keys ??= this.discover());
-      if (keys.jwks() && Date.now() - this.fetchedAt > (this.options.freshMs ?? 600_000)) this.refresh(keys);
+      if (keys.jwks() && Date.now() - this.fetchedAt > freshMs) this.refresh(keys);
       return await keys(header, token);
     } catch (error) {
       throw isProviderFailure(error) ? unavailable(error) : error;
@@ -205,7 +196,7 @@ class ProviderKeys {
       if (issuer !== this.issuer) throw new IssuerMismatch(this.issuer, issuer);
       this.fetchedAt = Date.now();
       return createRemoteJWKSet(new URL(uri), {
-        cooldownDuration: this.options.cooldownMs ?? 30_000,
+        cooldownDuration: cooldownMs,
         cacheMaxAge: Infinity,
         timeoutDuration: timeoutMs,
         [customFetch]: (keysUrl, init) => this.fetch(keysUrl, init),

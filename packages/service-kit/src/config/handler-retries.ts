@@ -1,21 +1,18 @@
 import { defaultRetryPolicy, longestRetryMs } from '@ordermill/eventing/event-sourcing';
 import { type Environment, readEnvironment } from '@ordermill/http-kit';
 import { z } from 'zod';
-import { dayMs, retentionSettings } from './settings.js';
+import { dayMs, numberSetting, retentionSettings } from './settings.js';
 
 type RetryPolicy = typeof defaultRetryPolicy;
 
 /** The limits of the library's option `retry`. */
 const limits = { maxAttempts: 100, maxDelays: 100, maxDelayMs: 14 * dayMs };
 
-const attempts = z
-  .string()
-  .refine(
-    (value) => /^[1-9]\d*$/.test(value) && Number(value) <= limits.maxAttempts,
-    `must be a number of attempts from 1 to ${limits.maxAttempts}`,
-  )
-  .transform(Number)
-  .prefault('3');
+const attempts = numberSetting(
+  /^[1-9]\d*$/,
+  (count) => count <= limits.maxAttempts,
+  `must be a number of attempts from 1 to ${limits.maxAttempts}`,
+).prefault('3');
 
 /** Leading zeros are refused, because "60,000" would otherwise mean two delays. */
 const isDelay = (value: string): boolean => /^(0|[1-9]\d*)$/.test(value) && Number(value) <= limits.maxDelayMs;
@@ -36,7 +33,7 @@ const toPolicy = (immediateTries: number, delaysMs: readonly number[]): RetryPol
   delays: delaysMs,
 });
 
-const policies: ReadonlyMap<string, z.ZodType<RetryPolicy>> = new Map<string, z.ZodType<RetryPolicy>>([
+const policies = new Map<string, z.ZodType<RetryPolicy>>([
   [
     'order',
     z

@@ -6,19 +6,19 @@ import { z } from 'zod';
 export const dayMs = 86_400_000;
 
 /** `Number` alone would also accept "0x50" and "1e3". */
-const number = (pattern: RegExp, isInRange: (value: number) => boolean, message: string) =>
+export const numberSetting = (pattern: RegExp, isInRange: (value: number) => boolean, message: string) =>
   z
     .string()
     .refine((value) => pattern.test(value) && isInRange(Number(value)), message)
     .transform(Number);
 
-const port = number(/^\d{1,5}$/, (value) => value <= 65_535, 'must be a port number from 0 to 65535');
+const port = numberSetting(/^\d{1,5}$/, (value) => value <= 65_535, 'must be a port number from 0 to 65535');
 // A comma before three digits could also separate thousands.
 const withDecimalPoint = z.string().transform((value) => value.replace(/,(?=\d{1,2}$)/, '.'));
 const days = withDecimalPoint.pipe(
-  number(/^\d{1,4}(\.\d{1,3})?$/, (value) => value > 0, 'must be a number of days from 0.001, such as 30 or 0.5'),
+  numberSetting(/^\d{1,4}(\.\d{1,3})?$/, (value) => value > 0, 'must be a number of days from 0.001, such as 30 or 0.5'),
 );
-const milliseconds = number(/^\d{1,11}$/, (value) => value <= 365 * dayMs, 'must be whole milliseconds, at most a year');
+const milliseconds = numberSetting(/^\d{1,11}$/, (value) => value <= 365 * dayMs, 'must be whole milliseconds, at most a year');
 
 export const millisecondsSetting = (byDefault: number) => milliseconds.default(byDefault);
 

@@ -36,5 +36,5 @@ export const requireCalls = (
     };
   });
 
-const mapHandlers = (handlers: Handlers, wrap: (handle: Handler, type: string) => Handler): Handlers =>
+export const mapHandlers = (handlers: Handlers, wrap: (handle: Handler, type: string) => Handler): Handlers =>
   Object.fromEntries(Object.entries(handlers).map(([type, handle]) => [type, wrap(handle, type)]));

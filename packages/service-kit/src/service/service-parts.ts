@@ -4,6 +4,7 @@ import type { Subscribers } from '@ordermill/eventing';
 import type { Database, EventBus } from '@ordermill/eventing/event-sourcing';
 import { withDeadline } from '@ordermill/eventing/internal';
 import {
+  addPoolMetrics,
   type AppMiddleware,
   type Authenticate,
   authenticateByToken,
@@ -89,13 +90,20 @@ const withTimeout =
       );
     });
 
-/** The service's routes, with health checks and metrics. */
-export const createListener = (
-  service: string,
+/** The parts that are the same in both kinds of service. `listener` serves the routes, with health checks and metrics. */
+export const createCommonParts = (
+  database: Database,
   routes: readonly AppMiddleware[],
   { ready, links, description }: { readonly ready: () => Promise<Readiness> } & Record<'links' | 'description', AppMiddleware>,
   { authenticate, env, log }: Pick<ServiceOptions, 'authenticate' | 'env' | 'log'>,
-): RequestListener => {
+): Pick<Service, 'name' | 'database' | 'listener' | 'routes' | 'ready' | 'close'> => {
+  const { service } = database;
+  const removeMetrics = addPoolMetrics(service, database.pool);
   const guards = authenticate || routes.length === 0 ? [] : preventDnsRebindingBehindGateway(env);
-  return createApp({ service, log, ready, middleware: [trustGateway(env), links, description, ...guards, ...routes] });
+  const listener = createApp({ service, log, ready, middleware: [trustGateway(env), links, description, ...guards, ...routes] });
+  const close = (): Promise<void> => {
+    removeMetrics();
+    return database.close();
+  };
+  return { name: service, database, listener, routes, ready, close };
 };

@@ -1,6 +1,7 @@
 // Deadlines for a team's code in the shop's services. These handle one batch after another, so a call that never ends would stop all their work.
 import type { CloudEvent, Handlers } from '@ordermill/eventing/event-sourcing';
 import { HandlerTimeout, withDeadline } from '@ordermill/eventing/internal';
+import { mapHandlers } from './original-handlers.js';
 
 /** Longer than any wait of a service for its database, so that an outage does not count as a failure of the handler. */
 export const defaultTimeoutMs = 60_000;
@@ -15,9 +16,8 @@ export const findUnlimited = (handlers: Handlers): Handlers =>
  * Fails each handler that has not ended after the milliseconds that `timeoutOf` returns for its type. The handler cannot be stopped, but its
  * transaction is discarded, and refuses the changes that come later.
  */
-export const withTimeouts = (handlers: Handlers, timeoutOf: (type: string) => number): Handlers => {
-  const limited = { ...handlers };
-  for (const [type, handle] of Object.entries(handlers)) {
+export const withTimeouts = (handlers: Handlers, timeoutOf: (type: string) => number): Handlers =>
+  mapHandlers(handlers, (handle, type) => {
     const timeoutMs = timeoutOf(type);
     const giveUp = (): never => {
       throw new HandlerTimeout(
@@ -26,10 +26,8 @@ export const withTimeouts = (handlers: Handlers, timeoutOf: (type: string) => nu
     };
     const limitedHandler: typeof handle = (event) => withDeadline(handle(event), timeoutMs, giveUp);
     limitedHandlers.add(limitedHandler);
-    limited[type] = limitedHandler;
-  }
-  return limited;
-};
+    return limitedHandler;
+  });
 
 /**
  * The events of a batch run together, and those that failed are then repeated one by one. An event that has timed out fails again at once

@@ -5,7 +5,6 @@ import { createEventing, Eventing, type EventSchemas, matchesTopic } from '@orde
 import type { Database } from '@ordermill/eventing/event-sourcing';
 import { hosts, isDatabaseOutage, unreachable, withDeadline } from '@ordermill/eventing/internal';
 import {
-  addPoolMetrics,
   type AppMiddleware,
   authenticatedRoutes,
   ExplainedError,
@@ -25,7 +24,7 @@ import { checkReadiness, linkRoutes } from '../service/health.js';
 import { MovableClock } from '../service/kernel-ports.js';
 import { describePrecedence } from '../service/precedence.js';
 import { checkRoutes } from '../service/routers.js';
-import { authenticationOf, createListener, type Service, type ServiceOptions } from '../service/service-parts.js';
+import { authenticationOf, createCommonParts, type Service, type ServiceOptions } from '../service/service-parts.js';
 import { defaultTimeoutMs } from '../service/timeouts.js';
 import { readListenUrl, warnAboutBackground } from '../service/wakeups.js';
 import type { ServiceContainer, Wiring } from '../service/wiring.js';
@@ -137,15 +136,10 @@ export const assembleTypeOrmService = async (
     events: definition.events,
     handles,
   });
-  const removeMetrics = addPoolMetrics(name, database.pool);
 
   return {
-    name,
-    database,
+    ...createCommonParts(database, routes, { ready, links, description }, options),
     get,
-    listener: createListener(name, routes, { ready, links, description }, options),
-    routes,
-    ready,
     attach: () => unlessStopping(attach(eventing, options), stopping),
     start: () => {
       begin?.();
@@ -156,10 +150,6 @@ export const assembleTypeOrmService = async (
         eventing.stop({ timeoutMs: stopTimeoutMs }),
         requests && withDeadline(requests.drain(), stopTimeoutMs, () => undefined),
       ]);
-    },
-    close: () => {
-      removeMetrics();
-      return database.close();
     },
   };
 };

@@ -24,13 +24,10 @@ const fewChanges = 100;
  * meanwhile, and swaps the tables. Continues an interrupted rebuild.
  */
 export class Rebuild {
-  private readonly folding: Folding;
   private followed: string;
 
   constructor(private readonly options: RebuildOptions) {
-    const { client, catalog, projection, record } = options;
-    this.folding = new Folding(client, catalog, projection);
-    this.followed = record.job.followed ?? '';
+    this.followed = options.record.job.followed ?? '';
   }
 
   /** Resolves when the view is swapped. Rejects with an AbortError when asked to stop. */
@@ -82,7 +79,7 @@ export class Rebuild {
     const { shadow, record, stopping } = this.options;
     for (let after = from; ;) {
       stopping.throwIfAborted();
-      const page = await this.folding.next(streams, after);
+      const page = await foldNextPage(this.options, streams, after);
       if (!page) return;
       await record.writePage(shadow.put(page.rows), page, isFollowing);
       after = page.last;
@@ -174,40 +171,26 @@ const pageOf = (condition: string): string => `
   ) page where bytes is null or bytes < ${maxPage.bytes} order by stream, version`;
 
 /** Reads whole streams, a limited part of the log at a time, and turns each into a row of the view. */
-class Folding {
-  constructor(
-    private readonly client: RebuildConnection,
-    private readonly catalog: Catalog,
-    private readonly projection: Projection,
-  ) {}
+const foldNextPage = async (options: RebuildOptions, streams: Streams, after: string): Promise<FoldedPage | undefined> => {
+  const query = async (text: string, values: unknown[]): Promise<readonly EventRow[]> =>
+    (await options.client.query<EventRow>({ text, values, query_timeout: longestQuery } as pg.QueryConfig)).rows;
+  const [condition, value] =
+    'names' in streams ? ['stream = any($2::text[])', streams.names] : ['starts_with(stream, $2)', `${streams.category}-`];
+  const read = await query(pageOf(condition), [after, value]);
+  const last = read.at(-1);
+  if (!last) return undefined;
+  const isCut = last.reached === maxPage.events || last.reached > read.length;
+  const whole = isCut ? read.filter(({ stream }) => stream !== last.stream) : read;
+  return fold(options, whole.length > 0 ? whole : await query(selectStream, [last.stream]));
+};
 
-  async next(streams: Streams, after: string): Promise<FoldedPage | undefined> {
-    const [condition, value] =
-      'names' in streams ? ['stream = any($2::text[])', streams.names] : ['starts_with(stream, $2)', `${streams.category}-`];
-    const read = await this.query(pageOf(condition), [after, value]);
-    const last = read.at(-1);
-    if (!last) return undefined;
-    const isCut = last.reached === maxPage.events || last.reached > read.length;
-    const whole = isCut ? read.filter(({ stream }) => stream !== last.stream) : read;
-    return this.fold(whole.length > 0 ? whole : await this.readOne(last.stream));
-  }
+const selectStream = `select stream, ${storedColumns}, 0 as reached from eventing.event_log where stream = $1 order by version`;
 
-  private readOne(stream: string): Promise<readonly EventRow[]> {
-    const text = `select stream, ${storedColumns}, 0 as reached from eventing.event_log where stream = $1 order by version`;
-    return this.query(text, [stream]);
-  }
-
-  private async query(text: string, values: readonly unknown[]): Promise<readonly EventRow[]> {
-    return (await this.client.query<EventRow>({ text, values: [...values], query_timeout: longestQuery } as pg.QueryConfig)).rows;
-  }
-
-  private fold(events: readonly EventRow[]): FoldedPage {
-    const { category, rowOf } = this.projection;
-    const streams = groupBy(events, ({ stream }) => stream);
-    const rows = [...streams].flatMap(([stream, stored]) => {
-      const read = stored.map((event) => toDomainEvent(this.catalog, event));
-      return rowOf(read, stream.slice(category.length + 1)) ?? [];
-    });
-    return { rows, streams: streams.size, events: events.length, last: events.at(-1)?.stream ?? '' };
-  }
-}
+const fold = ({ catalog, projection: { category, rowOf } }: RebuildOptions, events: readonly EventRow[]): FoldedPage => {
+  const streams = groupBy(events, ({ stream }) => stream);
+  const rows = [...streams].flatMap(([stream, stored]) => {
+    const read = stored.map((event) => toDomainEvent(catalog, event));
+    return rowOf(read, stream.slice(category.length + 1)) ?? [];
+  });
+  return { rows, streams: streams.size, events: events.length, last: events.at(-1)?.stream ?? '' };
+};

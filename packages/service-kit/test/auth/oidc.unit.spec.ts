@@ -4,12 +4,15 @@ import type { AddressInfo } from 'node:net';
 import { expect } from 'chai';
 import { exportJWK, exportSPKI, generateKeyPair, SignJWT, UnsecuredJWT } from 'jose';
 import { afterEach } from 'mocha';
-import { OidcAuthenticator, type ProviderKeysOptions, rolesIn } from '../../src/auth/oidc.js';
+import sinon from 'sinon';
+import { OidcAuthenticator, rolesIn } from '../../src/auth/oidc.js';
 
 type Provider = Awaited<ReturnType<typeof startProvider>>;
 
-const authenticatorOf = ({ issuer }: Provider, options: ProviderKeysOptions = {}) =>
-  new OidcAuthenticator({ issuer, audience: 'shop', rolesClaim: 'roles', adminRole: 'shop-admin' }, options);
+const authenticatorOf = ({ issuer }: Provider) =>
+  new OidcAuthenticator({ issuer, audience: 'shop', rolesClaim: 'roles', adminRole: 'shop-admin' });
+
+const stopClock = () => sinon.useFakeTimers({ now: Date.now(), toFake: ['Date'] });
 
 const soon = (seconds: number): number => Math.floor(Date.now() / 1_000) + seconds;
 
@@ -114,6 +117,8 @@ describe('OidcAuthenticator', () => {
 });
 
 describe('The keys of an OpenID provider', () => {
+  afterEach(() => sinon.restore());
+
   it('are fetched once for many requests', async () => {
     const provider = await startProvider();
     const authenticator = authenticatorOf(provider);
@@ -123,12 +128,14 @@ describe('The keys of an OpenID provider', () => {
     expect(provider.requests).to.have.length(2);
   });
 
-  it('can be replaced: the new key is accepted at once, and the old one is not', async () => {
+  it('can be replaced: the new key is accepted after the cooldown of 30 seconds, and the old one is not', async () => {
     const provider = await startProvider();
-    const authenticator = authenticatorOf(provider, { cooldownMs: 0 });
-    const old = await provider.sign();
+    const clock = stopClock();
+    const authenticator = authenticatorOf(provider);
+    const old = await provider.sign({ exp: soon(3_600) });
     expect(await authenticator.authenticate(old)).to.deep.include({ userId: 'ann' });
     await provider.rotate('second');
+    clock.tick(30_000);
     expect(await authenticator.authenticate(await provider.sign())).to.deep.include({ userId: 'ann' });
     expect(await authenticator.authenticate(old)).to.equal(undefined);
   });
@@ -144,11 +151,15 @@ describe('The keys of an OpenID provider', () => {
 
   it('stay valid while the provider is unavailable', async () => {
     const provider = await startProvider();
-    const authenticator = authenticatorOf(provider, { freshMs: 0 });
-    const token = await provider.sign();
+    const clock = stopClock();
+    const authenticator = authenticatorOf(provider);
+    const token = await provider.sign({ exp: soon(3_600) });
     await authenticator.authenticate(token);
     provider.fail();
-    for (let count = 0; count < 3; count += 1) expect(await authenticator.authenticate(token)).to.deep.include({ userId: 'ann' });
+    for (let count = 0; count < 3; count += 1) {
+      clock.tick(600_001);
+      expect(await authenticator.authenticate(token)).to.deep.include({ userId: 'ann' });
+    }
   });
 
   it('cause identity_provider_unavailable when they were never fetched', async () => {

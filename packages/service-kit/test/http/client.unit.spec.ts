@@ -1,7 +1,8 @@
+import type { Database } from '@ordermill/eventing/event-sourcing';
 import { type AppMiddleware, createLogger, type Environment, HttpServer } from '@ordermill/http-kit';
 import { expect } from 'chai';
 import { clientHeader, createClientSigner } from '../../src/http/client.js';
-import { createListener } from '../../src/service/service-parts.js';
+import { createCommonParts } from '../../src/service/service-parts.js';
 
 const client = { ip: '2001:db8::7', protocol: 'https' };
 const connection = { ip: '127.0.0.1', protocol: 'http', cookie: null };
@@ -13,13 +14,16 @@ const describeClient: AppMiddleware = (ctx) => {
 
 const askService = async (env: Environment, headers: Record<string, string>) => {
   const health = { ready: () => Promise.resolve({ ok: true, checks: {} }), links: describeClient, description: describeClient };
-  const server = new HttpServer(createListener('labels', [], health, { env, log: createLogger('silent') }));
+  const database = { service: 'labels', pool: {}, close: () => Promise.resolve() } as Database;
+  const service = createCommonParts(database, [], health, { env, log: createLogger('silent') });
+  const server = new HttpServer(service.listener);
   const port = await server.listen('127.0.0.1', 0);
   try {
     const response = await fetch(`http://127.0.0.1:${port}/api/labels`, { headers });
     return { ...((await response.json()) as object), cookie: response.headers.get('set-cookie') };
   } finally {
     await server.drain(0);
+    await service.close();
   }
 };
 
