@@ -15,12 +15,7 @@ import { failureCategory, internalEventData } from './adapters/postgres/internal
 import { migrations } from './adapters/postgres/migrations/index.js';
 import { PostgresPaymentQueries } from './adapters/postgres/payment-queries.js';
 import { PostgresRefundNotes } from './adapters/postgres/refund-notes.js';
-import {
-  paymentStreams,
-  PostgresCreditRepository,
-  PostgresPaymentRepository,
-  PostgresTransactions,
-} from './adapters/postgres/repositories.js';
+import { paymentStreams, PostgresCreditRepository, PostgresPaymentRepository } from './adapters/postgres/repositories.js';
 import { CloseCase } from './application/close-case.js';
 import { ChangeEmail } from './application/collecting/change-email.js';
 import { CheckPage } from './application/collecting/check-page.js';
@@ -59,7 +54,7 @@ export const paymentModule = defineService({
   migrations,
 
   wire: (wiring, settings) => {
-    const { use, provide, value } = wiring;
+    const { use, provide, value, container } = wiring;
 
     // Settings
     value(PaymentSettings, settings.payment);
@@ -72,7 +67,7 @@ export const paymentModule = defineService({
     provide(RoutedGateway, ProviderRouter, ProviderDirectory);
 
     // Ports and their adapters: storage
-    provide(UnitOfWork, PostgresTransactions, PostgresUnitOfWork);
+    container.bind<UnitOfWork>(UnitOfWork).toService(PostgresUnitOfWork);
     provide(PaymentRepository, PostgresPaymentRepository, PostgresUnitOfWork);
     provide(CreditRepository, PostgresCreditRepository, PostgresUnitOfWork);
     provide(PaymentQueries, PostgresPaymentQueries, Database);

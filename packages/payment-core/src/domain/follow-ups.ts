@@ -1,6 +1,6 @@
 import type { PaymentEvent } from './events.js';
 import type { PaymentState } from './payment.js';
-import { nextLeftPageRead, nextPageRead, nextReportRead } from './polls.js';
+import { nextLeftPageRead, nextPageRead, type NextRead, nextReportRead } from './polls.js';
 import { beginsAtGateway } from './refunds/refund.js';
 import { kindOf, refundsOf } from './refunds/stored-refunds.js';
 
@@ -87,20 +87,16 @@ const resumeExpiry = (payment: PaymentState): readonly FollowUp[] =>
 const cancelResolution = (attemptId: string | null): readonly FollowUp[] =>
   attemptId === null ? [] : [{ type: 'cancel-resolution', attemptId }];
 
-const closePage = (payment: PaymentState, now: Date): readonly FollowUp[] => {
-  const at = payment && nextPageRead(payment, now);
-  return at ? [{ type: 'close-page', at }] : [];
-};
+const planRead =
+  (type: 'close-page' | 'poll-left-pages' | 'poll-reports', nextRead: NextRead) =>
+  (payment: PaymentState, now: Date): readonly FollowUp[] => {
+    const at = payment && nextRead(payment, now);
+    return at ? [{ type, at }] : [];
+  };
 
-const pollLeftPages = (payment: PaymentState, now: Date): readonly FollowUp[] => {
-  const at = payment && nextLeftPageRead(payment, now);
-  return at ? [{ type: 'poll-left-pages', at }] : [];
-};
-
-const pollReports = (payment: PaymentState, now: Date): readonly FollowUp[] => {
-  const at = payment && nextReportRead(payment, now);
-  return at ? [{ type: 'poll-reports', at }] : [];
-};
+const closePage = planRead('close-page', nextPageRead);
+const pollLeftPages = planRead('poll-left-pages', nextLeftPageRead);
+const pollReports = planRead('poll-reports', nextReportRead);
 
 /** Refunds that can be sent go out at once. But sending reads the report, so a report that keeps changing is only polled. */
 const resumeRefunds = (payment: PaymentState, actor: string, now: Date): readonly FollowUp[] => {

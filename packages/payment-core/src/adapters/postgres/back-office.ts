@@ -1,16 +1,7 @@
-import type {
-  LedgerEntry,
-  LedgerQuery,
-  Page,
-  PaymentCaseList,
-  PaymentListQuery,
-  PaymentTotal,
-  PaymentTotalsQuery,
-} from '@ordermill/contracts';
+import type { PaymentCaseList } from '@ordermill/contracts';
 import type { PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
 import type { AdminDetails, BackOffice } from '../../application/ports/back-office.js';
 import type { ProviderDirectory } from '../../application/ports/providers.js';
-import type { Payment } from '../../domain/payment.js';
 import { readLedger } from './books/ledger.js';
 import { readTotals } from './books/totals.js';
 import { readOpenCases } from './open-cases.js';
@@ -43,17 +34,11 @@ export class PostgresBackOffice implements BackOffice {
     return new Map(rows.map(({ orderId, ...details }) => [orderId, details]));
   }
 
-  payments(query: PaymentListQuery): Promise<Page<Payment>> {
-    return listPayments(this.unitOfWork.database, query);
-  }
+  readonly payments: BackOffice['payments'] = (query) => listPayments(this.unitOfWork.database, query);
 
-  totals(query: PaymentTotalsQuery): Promise<readonly PaymentTotal[]> {
-    return readTotals(this.unitOfWork.database, query);
-  }
+  readonly totals: BackOffice['totals'] = (query) => readTotals(this.unitOfWork.database, query);
 
-  ledger(query: LedgerQuery): Promise<Page<LedgerEntry>> {
-    return readLedger(this.unitOfWork.database, this.providers, query);
-  }
+  readonly ledger: BackOffice['ledger'] = (query) => readLedger(this.unitOfWork.database, this.providers, query);
 
   async cases(limit: number): Promise<PaymentCaseList> {
     const cases = await readOpenCases(this.unitOfWork.database);

@@ -1,5 +1,5 @@
 import { EventSourcedRepository, type PostgresUnitOfWork, type Projected, toViewRow } from '@ordermill/eventing/event-sourcing';
-import type { CreditRepository, PaymentRepository, UnitOfWork } from '../../application/ports/repositories.js';
+import type { CreditRepository, PaymentRepository } from '../../application/ports/repositories.js';
 import { announceFailures } from '../../domain/collecting/failures.js';
 import { undecidedSinceOf } from '../../domain/collecting/processing.js';
 import { imbalanceOf } from '../../domain/balance/unbalanced-case.js';
@@ -69,14 +69,5 @@ const decisions: ReadonlySet<string> = new Set(['payment.confirmed', 'payment.de
 export class PostgresCreditRepository extends EventSourcedRepository<Credit, CreditEvent, never> implements CreditRepository {
   constructor(unitOfWork: PostgresUnitOfWork) {
     super(unitOfWork, { category: 'credit', initial: undefined, evolve: evolveCredit, summary: 'carriedOver' });
-  }
-}
-
-/** The transaction that the repositories above join. */
-export class PostgresTransactions implements UnitOfWork {
-  constructor(private readonly unitOfWork: PostgresUnitOfWork) {}
-
-  run<Result>(work: () => Promise<Result>): Promise<Result> {
-    return this.unitOfWork.run(work);
   }
 }
