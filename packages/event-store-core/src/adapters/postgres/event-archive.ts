@@ -95,28 +95,17 @@ export class PostgresEventArchive implements EventArchive {
     return Number(row?.head);
   }
 
-  async count({ types, subject, from, to }: ReplayRange): Promise<number> {
-    const ofAllSubjects = {
-      text: `select count(*)::text as count from archive where position between $1 and $2 and type = any($3) and ${isFromOwner}`,
-      values: [from, to, types],
-    };
-    const ofOneSubject = {
-      text: `select count(*)::text as count from archive
-             where position between $1 and $2 and type = any($3) and ${isFromOwner} and subject = $4`,
-      values: [from, to, types, subject],
-    };
-    const [row] = await this.unitOfWork.database.query<{ count: string }>(subject === null ? ofAllSubjects : ofOneSubject);
+  async count(range: ReplayRange): Promise<number> {
+    const { where, values } = conditionOf(range);
+    const text = `select count(*)::text as count from archive where ${where}`;
+    const [row] = await this.unitOfWork.database.query<{ count: string }>({ text, values });
     return Number(row?.count);
   }
 
-  async findLastBefore({ types, subject, from, to }: ReplayRange, time: Date): Promise<number | undefined> {
-    const ofAllSubjects = {
-      text: `select max(position + 0)::text as last from archive
-             where position between $1 and $2 and type = any($3) and ${isFromOwner} and time < $4`,
-      values: [from, to, types, time],
-    };
-    const ofOneSubject = { text: `${ofAllSubjects.text} and subject = $5`, values: [...ofAllSubjects.values, subject] };
-    const [row] = await this.unitOfWork.database.query<{ last: string | null }>(subject === null ? ofAllSubjects : ofOneSubject);
+  async findLastBefore(range: ReplayRange, time: Date): Promise<number | undefined> {
+    const { where, values } = conditionOf(range);
+    const text = `select max(position + 0)::text as last from archive where ${where} and time < $${values.push(time)}`;
+    const [row] = await this.unitOfWork.database.query<{ last: string | null }>({ text, values });
     return row?.last ? Number(row.last) : undefined;
   }
 
@@ -186,6 +175,12 @@ const selectPage = ({ subject, type, timeFrom, timeTo, after, limit }: EventList
     'select position, event from archive where (type, position) > ($3, $1) and type <= $3 order by type, position limit $2';
   if (type !== undefined && subject === undefined) return [byType, values];
   return [`select position, event from archive where ${where} order by position limit $2`, values];
+};
+
+const conditionOf = ({ types, subject, from, to }: ReplayRange): { where: string; values: unknown[] } => {
+  const values: unknown[] = [from, to, types];
+  const where = `position between $1 and $2 and type = any($3) and ${isFromOwner}`;
+  return { where: subject === null ? where : `${where} and subject = $${values.push(subject)}`, values };
 };
 
 const toArchived = ({ position, event }: Row): ArchivedEvent => ({ ...event, position: Number(position) });

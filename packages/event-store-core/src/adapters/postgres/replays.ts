@@ -8,12 +8,12 @@ interface Row extends Pick<Replay, 'id' | 'service' | 'types' | 'subject' | 'sta
   readonly to: string;
   readonly sent: string;
   readonly total: string;
-  readonly created_at: Date;
-  readonly finished_at: Date | null;
+  readonly createdAt: Date;
+  readonly finishedAt: Date | null;
 }
 
 const columns = `id, service, types, subject, from_position as "from", to_position as "to", status, sent, total, error, actor,
-  created_at, finished_at`;
+  created_at as "createdAt", finished_at as "finishedAt"`;
 
 // After this time without a call of `advance`, another process can claim the replay.
 const lease = `interval '5 seconds'`;
@@ -71,12 +71,12 @@ export class PostgresReplays implements Replays {
              from free where id = free_id returning ${columns}, position, claim, resumed, is_forced`,
       values: [except],
     });
-    return rows.map((row) => ({
+    return rows.map(({ claim, position, resumed: isResumed, is_forced: isForced, ...row }) => ({
       replay: toReplay(row),
-      claim: row.claim,
-      position: Number(row.position),
-      isResumed: row.resumed,
-      isForced: row.is_forced,
+      claim,
+      position: Number(position),
+      isResumed,
+      isForced,
     }));
   }
 
@@ -106,21 +106,12 @@ export class PostgresReplays implements Replays {
   }
 }
 
-const toReplay = (row: Row): Replay => {
-  const { id, service, types, subject, status, error, actor, created_at: createdAt, finished_at: finishedAt } = row;
-  return {
-    id,
-    service,
-    types,
-    subject,
-    from: Number(row.from),
-    to: Number(row.to),
-    status,
-    sent: Number(row.sent),
-    total: Number(row.total),
-    error,
-    actor,
-    createdAt: createdAt.toISOString(),
-    finishedAt: finishedAt?.toISOString() ?? null,
-  };
-};
+const toReplay = (row: Row): Replay => ({
+  ...row,
+  from: Number(row.from),
+  to: Number(row.to),
+  sent: Number(row.sent),
+  total: Number(row.total),
+  createdAt: row.createdAt.toISOString(),
+  finishedAt: row.finishedAt?.toISOString() ?? null,
+});
