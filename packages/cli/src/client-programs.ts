@@ -54,14 +54,10 @@ export const runClient = async (program: string, url: string, options: readonly 
   await withLibpqConnection(url, terminal.env, async ({ dbname, env }) => {
     const args = [`--dbname=${dbname}`, '--no-password', ...options];
     const child = spawn(program, args, { env, stdio: 'inherit', signal: terminal.interrupted });
-    await once(child, 'exit').catch(explainMissing(name));
+    await once(child, 'exit').catch((error: unknown) => {
+      if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
+      throw new CommandFailure(`${name} is missing. Install the PostgreSQL client, in the version of your server`);
+    });
     if (child.exitCode !== 0) throw new CommandFailure(`${name} failed (${child.signalCode ?? child.exitCode})${advice}`);
   });
 };
-
-const explainMissing =
-  (name: string) =>
-  (error: unknown): never => {
-    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
-    throw new CommandFailure(`${name} is missing. Install the PostgreSQL client, in the version of your server`);
-  };

@@ -120,11 +120,11 @@ const dropDatabases = (url: string, names: readonly string[]): Promise<void> =>
     for (const name of names) await client.query(`drop database if exists ${client.escapeIdentifier(name)} with (force)`);
   });
 
-const withClient = async (url: string, work: (client: pg.Client) => Promise<unknown>): Promise<void> => {
+export const withClient = async <Result>(url: string, work: (client: pg.Client) => Promise<Result>): Promise<Result> => {
   const client = new pg.Client({ connectionString: url, connectionTimeoutMillis: 10_000 });
   await client.connect();
   try {
-    await work(client);
+    return await work(client);
   } finally {
     await client.end();
   }

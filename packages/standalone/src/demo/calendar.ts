@@ -1,6 +1,6 @@
 import { archiveService, serviceNames } from '@ordermill/contracts/internal';
 import { dayMs } from '@ordermill/service-kit';
-import pg from 'pg';
+import { withClient } from '../temporary-databases.js';
 
 const backdateInbox = `update eventing.inbox set handled_at = event_time where event_time < handled_at - interval '1 hour'`;
 const backdateArchive = `update archive set archived_at = time where time < archived_at - interval '1 hour'`;
@@ -20,14 +20,10 @@ export class DemoCalendar {
     for (const service of serviceNames) {
       const url = new URL(serverUrl);
       url.pathname = `/ordermill_${service}`;
-      const database = new pg.Client(url.href);
-      await database.connect();
-      try {
+      await withClient(url.href, async (database) => {
         await database.query(service === archiveService ? backdateArchive : backdateInbox);
         if (service === 'voucher') await database.query(backdateExpiries);
-      } finally {
-        await database.end();
-      }
+      });
     }
   }
 }

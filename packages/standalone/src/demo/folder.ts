@@ -1,8 +1,8 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ExplainedError } from '@ordermill/service-kit/internal';
-import pg from 'pg';
 import { ignoring } from '../embedded-postgres/data-directory.js';
+import { withClient } from '../temporary-databases.js';
 
 const complete = 'complete\n';
 
@@ -26,9 +26,7 @@ export class DemoFolder {
    */
   async prepare(databaseUrl: string): Promise<boolean> {
     const state = await readFile(this.stateFile, 'utf8').catch(ignoring('ENOENT'));
-    const server = new pg.Client(databaseUrl);
-    await server.connect();
-    try {
+    return withClient(databaseUrl, async (server) => {
       const { rows } = await server.query<{ name: string }>(
         `select datname as name from pg_database where starts_with(datname, 'ordermill_')`,
       );
@@ -38,9 +36,7 @@ export class DemoFolder {
       await writeFile(this.stateFile, 'incomplete\n', { flush: true });
       for (const { name } of rows) await server.query(`drop database ${server.escapeIdentifier(name)} with (force)`);
       return true;
-    } finally {
-      await server.end();
-    }
+    });
   }
 
   /** If not, the next start drops the demo's databases. */
