@@ -48,7 +48,7 @@ export interface BenchReport {
 export const runSuites = async (suites: Readonly<Record<string, Suite>>, options: BenchOptions): Promise<BenchReport> => {
   const { print, signal } = options;
   // Each server and each process that starts adds a listener.
-  setMaxListeners(0, signal, process);
+  setMaxListeners(Infinity, signal, process);
   const directory = await temporaryDirectory('ordermill-bench-');
   print('starting RabbitMQ and PostgreSQL');
   const servers = await startServers(directory);

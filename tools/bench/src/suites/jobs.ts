@@ -172,8 +172,9 @@ const workOff = async (queue: Queue, count: number): Promise<Record<Unit, number
   const postgresSecondsBefore = cpuSeconds(postgresPid);
   await consumer.start({ ...setup, databaseUrl: proxy?.url ?? setup.databaseUrl });
   await consumer.during(untilRows(pool, 'effects', count));
-  const { startedAt, roundTrips, cpuMicroseconds, peakMb } = await consumer.stop();
+  // The stop ends server processes, and one that ends while the others are read would be missed.
   const postgresSeconds = cpuSeconds(postgresPid) - postgresSecondsBefore;
+  const { startedAt, roundTrips, cpuMicroseconds, peakMb } = await consumer.stop();
   proxy?.close();
   const walBytes = (await readWalBytes(queue)) - walBefore;
   const effects = await takeEffects(queue, count);
