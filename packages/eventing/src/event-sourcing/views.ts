@@ -59,8 +59,6 @@ export const readPage = async <Row extends { readonly createdAt: Date }>(
   const filters = conditions.flatMap((condition) => {
     if (typeof condition === 'function') return condition(parameter);
     const [sql, value] = condition;
-    // The service's sessions plan a statement without its parameters. Only a literal lets PostgreSQL see that a value is rare, and use its index.
-    if (typeof value === 'string' && !/['\\\0]/.test(value)) return `${sql} '${value}'`;
     return value === undefined ? [] : `${sql} ${parameter(value)}`;
   });
   if (cursor !== undefined) filters.push(`(created_at, ${keyColumn}) ${after} (${readCursor(cursor).map(parameter).join(', ')})`);

@@ -1,4 +1,4 @@
-import type { OrderListQuery, Page } from '@ordermill/contracts';
+import { type OrderListQuery, orderStatus, type Page } from '@ordermill/contracts';
 import { type Database, readPage } from '@ordermill/eventing/event-sourcing';
 import { OrderQueries } from '../../application/ports/repositories.js';
 import type { Order } from '../../domain/order.js';
@@ -30,10 +30,11 @@ export class PostgresOrderQueries extends OrderQueries {
   private readRows(query: OrderListQuery): Promise<{ readonly rows: readonly OrderRow[]; readonly nextCursor: string | null }> {
     if (query.returns === 'open') return readPage(this.database, orderView, 'id', [], query, candidatesWithOpenReturn(query));
     if (needsKeys(query)) return readPage(this.database, orderView, 'id', [], query, candidatesOf(query));
-    const { userId, fulfilment } = query;
+    const { userId, status, fulfilment } = query;
     const where = [
       ['user_id =', userId],
-      ['status =', query.status],
+      // Statements are planned without the values of their parameters, so only a literal lets PostgreSQL see that a status is rare.
+      ...(status ? [(): string => `status = '${orderStatus.parse(status)}'`] : []),
       ['right(id::text, 8) =', query.number],
       ...(fulfilment ? [(): string => hasFulfilment[fulfilment]] : []),
     ] as const;

@@ -106,12 +106,11 @@ describe('Lists of orders', () => {
     }
   });
 
-  it('read few pages for another customer or status, when the statistics know only one of each', async () => {
+  it('read few pages for another status, when the statistics know only one', async () => {
     const { database } = await openTestDatabase(orderModule);
     try {
       await database.pool.query(`${generate(301, 5_000)}; update orders set user_id = 'storefront'`);
       await database.pool.query('vacuum analyze');
-      expect(await buffersOf(database, {}, 'ada')).to.be.within(1, 10);
       expect(await buffersOf(database, { status: 'cancelled' })).to.be.within(1, 10);
       expect(await buffersOf(database, { status: 'cancelled' }, 'storefront')).to.be.within(1, 10);
     } finally {

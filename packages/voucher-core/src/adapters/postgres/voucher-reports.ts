@@ -55,10 +55,7 @@ export class PostgresVoucherReports implements VoucherReports {
   private async search(text: string, { status, ...query }: AllVouchersQuery) {
     const code = cleanVoucherCode(text);
     const isCode = (await this.database.findRow(voucherView, { code })) !== null;
-    // A code is worth money, so it stays a parameter, which PostgreSQL does not log when the statement fails.
-    const match = isCode
-      ? (parameter: (value: unknown) => string): string => `code = ${parameter(code)}`
-      : (['user_id =', text] as const);
+    const match = isCode ? (['code =', code] as const) : (['user_id =', text] as const);
     return readPage(this.database, voucherView, 'orderId', [match, ['status =', status]], query);
   }
 }
