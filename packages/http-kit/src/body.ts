@@ -36,7 +36,15 @@ export const readBytes = async (ctx: Context): Promise<Buffer> => {
   if (!hasBody(ctx.req)) return Buffer.alloc(0);
   if (ctx.req.readableEnded) return bodyReadBefore(ctx);
   const { bytes, release } = await readWithinBudget(ctx);
-  finished(ctx.res).then(release, release);
+  // A response that waits behind another one on its connection never finishes if that connection closes.
+  const { socket } = ctx.req;
+  const end = (): void => {
+    socket.off('close', end);
+    release();
+  };
+  socket.on('close', end);
+  finished(ctx.res).then(end, end);
+  if (socket.destroyed) end();
   return bytes;
 };
 
@@ -54,7 +62,8 @@ const readWithinBudget = async (ctx: Context): Promise<{ readonly bytes: Buffer;
     await discardRest(ctx.req);
     throw error;
   });
-  // A slow upload releases its reservation, so that waiting requests do not time out. It reserves again once its body has arrived.
+  // Up to a limit, slow uploads release their reservations, so that waiting requests do not time out. They reserve again once their bodies
+  // have arrived. A small body has nothing to release.
   const giveWay = setTimeout(() => {
     if (slowUploads.size >= maxSlowUploads || maxSizeOf(ctx.req) <= smallBytes) return;
     slowUploads.add(ctx.req);

@@ -1,5 +1,6 @@
 import { EventEmitter, once } from 'node:events';
 import { type ClientRequest, type IncomingMessage, request } from 'node:http';
+import { connect } from 'node:net';
 import { gzipSync } from 'node:zlib';
 import { expect } from 'chai';
 import { type SinonFakeTimers, useFakeTimers } from 'sinon';
@@ -82,6 +83,26 @@ describe('The limit for large bodies', () => {
     const answers = await Promise.all(Array.from({ length: 12 }, async () => (await post('/webhook', large)).text()));
     expect(answers).to.deep.equal(Array.from({ length: 12 }, () => String(large.length)));
     expect(maxRunning).to.equal(4);
+  });
+
+  it("frees a webhook's body whose connection closes while its response waits behind another", async () => {
+    const read = new EventEmitter();
+    const webhook: AppMiddleware = async (ctx) => {
+      if (ctx.method === 'GET') await once(ctx.req.socket, 'close');
+      else ctx.body = String((await readBytes(ctx)).length);
+      read.emit(ctx.method);
+    };
+    const { port, post } = await serve(() => undefined, undefined, undefined, [webhook]);
+    for (let round = 0; round < 4; round += 1) {
+      const socket = connect(port, '127.0.0.1');
+      socket.write(
+        `GET /slow HTTP/1.1\r\nHost: a\r\n\r\nPOST /webhook HTTP/1.1\r\nHost: a\r\nContent-Length: ${large.length}\r\n\r\n${large}`,
+      );
+      await once(read, 'POST');
+      socket.destroy();
+      await once(read, 'GET');
+    }
+    expect(await (await post('/webhook', large)).text()).to.equal(String(large.length));
   });
 
   /** Fills the user's share with four compressed uploads that stop after their first bytes. */
