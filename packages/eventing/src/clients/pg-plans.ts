@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import type { Client, Connection, QueryConfig, QueryResult } from 'pg';
 import { runWithoutRows, settingsForKeptPlans, type Statement } from '../core/database-client.js';
 import { isObject } from '../core/realms.js';
+import { replaceMethod } from './replace-method.js';
 
 // PostgreSQL takes longer to plan the library's frequent statements than to run them, so a direct connection keeps their plans.
 
@@ -66,7 +67,17 @@ const sendOneByOne = async (client: Pick<Client, 'query'>, statements: readonly 
   return result?.rows ?? [];
 };
 
-const always = (): boolean => true;
+/** Settles with the answer to a query, which `send` passes to `pg` with the given callback. */
+export const awaitAnswer = (send: (answer: Answer) => unknown): Promise<Result | readonly Result[]> =>
+  new Promise((resolve, reject) => {
+    const returned = send((error, results) => (error ? reject(error) : resolve(results)));
+    // A wrapper that drops the callback returns a promise of the result instead.
+    if (isObject(returned) && 'then' in returned)
+      Promise.resolve<unknown>(returned).then((result) => {
+        if (isObject(result) && 'command' in result) resolve(result as Result);
+      }, reject);
+  });
+
 const planners = new WeakMap<object, PgPlans>();
 
 /** Sends several statements in one round trip, and keeps the plans of named ones if the connection is direct. */
@@ -158,16 +169,11 @@ export class PgPlans {
     { text, values }: Statement,
     write: (connection: Connection) => void,
   ): Promise<Result | readonly Result[]> {
-    return new Promise((resolve, reject) => {
-      const query = new this.Query(text, values, (error, results) => (error ? reject(error) : resolve(results)));
-      query.requiresPreparation = always;
+    return awaitAnswer((answer) => {
+      const query = new this.Query(text, values, answer);
+      replaceMethod(query, 'requiresPreparation', () => true);
       query.prepare = write;
-      const returned: unknown = client.query(query);
-      // A wrapper that drops the callback returns the result instead.
-      if (returned !== query)
-        Promise.resolve(returned).then((result) => {
-          if (isObject(result) && 'command' in result) resolve(result as Result);
-        }, reject);
+      return client.query(query);
     });
   }
 

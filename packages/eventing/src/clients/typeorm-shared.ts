@@ -10,7 +10,7 @@ type Call = MiddlewareCall<EntityManager>;
 interface Scope {
   /** It stays set after the transaction has ended, so that a late write of a failed handler is refused instead of committing by itself. */
   manager: EntityManager | undefined;
-  /** Its `signal` is read only when needed, because that creates it, and tells the library that the handler can be stopped. */
+  /** Its `signal` is read only when needed, because reading it tells the library that the handler can be stopped. */
   call: Call | undefined;
   hasSucceeded: boolean;
   /** The savepoints that are open, outermost first. */
@@ -80,7 +80,7 @@ export class SharedTransactions {
         'A nested transaction failed, and its rollback also undid statements that ran at the same time. So the whole transaction is rolled back. Await a nested transaction before you begin other database work',
       );
     scope.hasSucceeded = true;
-    // Before Node.js 24, every promise of the handler refers to its scope, and `pg` keeps some until a major collection.
+    // Before Node.js 24, every promise of the handler refers to its scope, and `pg` keeps some promises until a major collection.
     scope.call = undefined;
     return result;
   }

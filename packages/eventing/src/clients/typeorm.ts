@@ -161,7 +161,7 @@ class Transaction {
     const { runner, session } = this;
     if (session.lost) return Promise.reject(session.lost);
     if (session.status === 'I') return refuse();
-    // The inbox record comes before any handler, so it can bypass TypeORM, which would have it planned each time.
+    // Only the inbox record has a `planKey`. It comes before any handler, so it can bypass TypeORM, which would have it planned each time.
     const plans = statement.planKey === undefined ? undefined : PgPlans.of(session.client);
     if (plans && plans.isDirect !== false) return plans.send(session.client, statement).catch(session.throwFailure);
     const { text, values = [] } = statement;

@@ -278,7 +278,7 @@ export class Transactions<Tx> {
 
 /**
  * The tag that each idle connection will use in its next transaction, because it can keep the plan of a tagged statement only if its tag stays
- * the same. Unless the adapter names the connection, `tx` stands for it, as with `pg`. Other clients never pass the same `tx` twice.
+ * the same. With `pg`, the key is `tx`, and TypeORM's adapter names the connection. The other clients never pass the same `tx` twice.
  */
 const ownTags = new WeakMap<object, string>();
 

@@ -33,6 +33,17 @@ describe('Database', () => {
     await database.close();
   });
 
+  it('gets its answers through a wrapper of pg that passes on only the text and the values', async () => {
+    const name = `test_${randomUUID().replaceAll('-', '')}`;
+    const database = await Database.open({ url: testServerUrl(), name, entities: [], migrations: [], poolSize: 1 });
+    const client = await database.pool.connect();
+    const send = client.query.bind(client);
+    Object.assign(client, { query: ({ text, values }: pg.QueryConfig) => send(text, values) }).release();
+    expect(await database.query({ text: 'select $1::integer as n', values: [7] })).to.deep.equal([{ n: 7 }]);
+    expect(await database.query({ text: 'table missing' }).catch((error: unknown) => error)).to.include({ code: '42P01' });
+    await database.close();
+  });
+
   it('refuses a new migration that has the name of one that has run', async () => {
     class Notes1765000000000 implements MigrationInterface {
       up = (): Promise<void> => Promise.resolve();

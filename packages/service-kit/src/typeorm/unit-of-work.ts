@@ -60,9 +60,10 @@ export class AmbientUnitOfWork extends TypeOrmUnitOfWork {
   }
 
   async run<Result>(work: () => Promise<Result>): Promise<Result> {
-    const { current, signal } = this.shared;
+    const { current } = this.shared;
     if (current?.queryRunner?.isReleased) throw new TransactionRequiredError('a transaction that is still open');
     if (current) return current.transaction(() => work());
+    const { signal } = this.shared;
     return this.client.transaction(async (tx) => {
       await this.client.queryIn(tx, { text: limitIdleTime });
       const loan = this.client.lend?.(tx);
