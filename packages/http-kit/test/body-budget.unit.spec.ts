@@ -88,16 +88,15 @@ describe('The limit for large bodies', () => {
   it("frees a webhook's body whose connection closes while its response waits behind another", async () => {
     const read = new EventEmitter();
     const webhook: AppMiddleware = async (ctx) => {
-      if (ctx.method === 'GET') await once(ctx.req.socket, 'close');
+      if (ctx.method === 'GET') await new Promise((resolve) => ctx.req.socket.once('close', resolve));
       else ctx.body = String((await readBytes(ctx)).length);
       read.emit(ctx.method);
     };
     const { port, post } = await serve(() => undefined, undefined, undefined, [webhook]);
     for (let round = 0; round < 4; round += 1) {
       const socket = connect(port, '127.0.0.1');
-      socket.write(
-        `GET /slow HTTP/1.1\r\nHost: a\r\n\r\nPOST /webhook HTTP/1.1\r\nHost: a\r\nContent-Length: ${large.length}\r\n\r\n${large}`,
-      );
+      socket.write('GET /slow HTTP/1.1\r\nHost: a\r\n\r\nPOST /webhook HTTP/1.1\r\nHost: a\r\n');
+      socket.write(`Content-Type: application/json\r\nContent-Length: ${large.length}\r\n\r\n${large}`);
       await once(read, 'POST');
       socket.destroy();
       await once(read, 'GET');
