@@ -126,6 +126,21 @@ describe('The claims of a consumer with groups or priorities', () => {
     }),
   );
 
+  it(
+    "keep the spacing of a group's rate limit if the process is suspended just as a handler starts",
+    withServices(async (services) => {
+      const starts: number[] = [];
+      const shop = open(services, { group: { by: 'tenant', rateLimit: { max: 1, perMs: 62 } } }, () => {
+        if (starts.length % 2 === 0) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 40);
+        starts.push(performance.now());
+      });
+      await shop.start();
+      await publish(services, shop, numbered('a', 6));
+      await services.effects(6);
+      expectWithin({ max: 1, perMs: 60 }, starts);
+    }),
+  );
+
   for (const [name, limit] of Object.entries({ concurrency: { concurrency: 1 }, rate: { rateLimit: { max: 1, perMs: 20 } } }))
     it(
       `let the timers and the events of a group take turns under its limit of ${name}`,
