@@ -25,6 +25,7 @@ export class HttpServer {
   private readonly responses = new Set<ServerResponse>();
   private readonly unusedSockets = new Set<Socket>();
   private readonly socketsThatCloseSoon = new Set<Socket>();
+  private readonly pipeliningSockets = new WeakSet<Socket>();
   private draining = false;
   private gatewayRequests = 0;
 
@@ -35,6 +36,7 @@ export class HttpServer {
         this.socketsThatCloseSoon.add(request.socket);
         this.gatewayRequests += 1;
       }
+      if (!response.socket) this.pipeliningSockets.add(request.socket);
       this.responses.add(response);
       if (this.draining) response.setHeader('Connection', 'close');
       response.once('close', () => this.responses.delete(response));
@@ -50,6 +52,7 @@ export class HttpServer {
       socket.once('close', () => {
         this.unusedSockets.delete(socket);
         this.socketsThatCloseSoon.delete(socket);
+        if (this.pipeliningSockets.has(socket)) this.closeWaitingResponses(socket);
       });
     });
   }
@@ -100,6 +103,12 @@ export class HttpServer {
     await closed;
     clearInterval(idle);
     clearTimeout(deadline);
+  }
+
+  /** Node.js never closes a response that still waits behind another when its connection ends, so whatever waits for that would stay in memory. */
+  private closeWaitingResponses(socket: Socket): void {
+    for (const response of this.responses)
+      if (response.req.socket === socket && !response.socket) response.destroy().emit('close');
   }
 
   /** Event streams never end by themselves. Their clients reconnect to another replica. */

@@ -46,6 +46,19 @@ describe('HttpServer', () => {
     await drained;
   });
 
+  it('closes the responses that wait behind another when their connection ends', async () => {
+    const { server, port, next } = await start();
+    const socket = connect(port, '127.0.0.1');
+    socket.write('GET / HTTP/1.1\r\nHost: a\r\n\r\n'.repeat(3));
+    const responses = [await next(), await next(), await next()];
+    const closed = responses.map((response) => once(response, 'close'));
+    responses[2]?.end('answered, but not sent');
+    socket.destroy();
+    await Promise.all(closed);
+    expect(responses.map(({ destroyed }) => destroyed)).to.deep.equal([true, true, true]);
+    await server.drain(5_000);
+  });
+
   it('still accepts connections after announceEnd, and closes each after its response', async () => {
     const { server, port, next } = await start();
     const agent = new Agent({ keepAlive: true });
