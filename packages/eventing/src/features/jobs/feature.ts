@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events';
 import type { ConsumerExtension } from '../../consumers/sources.js';
 import type { Queryable } from '../../core/database-client.js';
 import type { OnError } from '../../core/errors.js';
@@ -22,6 +23,7 @@ export const jobsFeatures = (consumers: readonly JobsOfConsumer[], inboxMs: numb
   const find = (name: string): JobsOfConsumer | undefined => consumers.find((consumer) => consumer.name === name);
   const tracking: Feature = ({ log }): Part => {
     const stopping = new AbortController();
+    setMaxListeners(0, stopping.signal); // each consumer adds a listener
     let following: Promise<unknown> | undefined;
     return {
       expiries: [
