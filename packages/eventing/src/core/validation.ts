@@ -1,3 +1,4 @@
+import { types } from 'node:util';
 import { isPromise } from './realms.js';
 
 /** A schema of any library that follows https://standardschema.dev, such as zod, valibot or arktype. */
@@ -129,7 +130,6 @@ export const jsonObjectOf = (field: string, value: object): object => JSON.parse
 
 const storableJsonOf = (field: string, data: object): string => {
   const json = jsonOf(field, data);
-  if (Buffer.byteLength(json) > maxBytes) throw tooLarge(field);
   if (unstorable.test(json))
     throw new InvalidValue(`${field}: has characters that PostgreSQL cannot store: NUL or half of a surrogate pair`);
   return json;
@@ -139,8 +139,8 @@ const isObject = (value: unknown): boolean => typeof value === 'object' && value
 
 const jsonOf = (field: string, data: object): string => {
   try {
-    const json: unknown = JSON.stringify(data, withinLimits(field));
-    if (typeof json === 'string' && json.startsWith('{')) return json;
+    const json = stringifyWithin(field, data, maxBytes, () => new InvalidValue(`${field}: must have at most 1 MiB as JSON`));
+    if (json?.startsWith('{')) return json;
   } catch (error) {
     if (error instanceof InvalidValue) throw error;
     const advice = String(error).includes('circular')
@@ -151,26 +151,34 @@ const jsonOf = (field: string, data: object): string => {
   throw new InvalidValue(`${field}: must be a JSON object`);
 };
 
-const tooLarge = (field: string): InvalidValue => new InvalidValue(`${field}: must have at most 1 MiB as JSON`);
-
-/** A replacer that stops at the limits. JSON repeats an object for each reference to it, so a few objects can fill all memory. */
-const withinLimits = (field: string) => {
+/**
+ * Like `JSON.stringify`, but throws `tooLarge()` for more than `limit` bytes. It stops early, because JSON repeats an object for each reference to
+ * it, so a few objects can fill all memory.
+ */
+export const stringifyWithin = (field: string, whole: unknown, limit: number, tooLarge: () => Error): string | undefined => {
   const parents: unknown[] = [];
   let minBytes = 0;
-  return function (this: unknown, key: string, value: unknown): unknown {
+  const isLongList = (value: unknown): boolean => (Array.isArray(value) || types.isTypedArray(value)) && value.length > limit;
+  function replacer(this: unknown, key: string, value: unknown): unknown {
     if (typeof value === 'bigint') throw new TypeError(`"${key}" is a BigInt; pass it as text`);
     // A lower bound of the size: an element needs a character and a comma, and a field needs its name in quotes, unless JSON omits it.
     if (Array.isArray(this)) minBytes += 2;
     else if (value !== undefined && typeof value !== 'function' && typeof value !== 'symbol') minBytes += key.length + 2;
     if (typeof value === 'string') minBytes += value.length;
-    if (minBytes > maxBytes) throw tooLarge(field);
+    if (minBytes > limit) throw tooLarge();
     if (typeof value !== 'object' || value === null) return value;
+    // This looks ahead, because a Buffer turns itself into an array of numbers before the replacer sees it.
+    if (isLongList(value) || (Array.isArray(value) ? value : Object.values(value)).some(isLongList)) throw tooLarge();
     // The replacer is not told when an object ends, so this drops the ended ones. What remains is the path to `value`.
     while (parents.length > 0 && parents.at(-1) !== this) parents.pop();
     // The envelope is one more level.
     if (parents.push(value) >= maxNesting) throw new InvalidValue(`${field}: is nested too deeply`);
     return value;
-  };
+  }
+  if (isLongList(whole)) throw tooLarge();
+  const json = JSON.stringify(whole, replacer) as string | undefined;
+  if (Buffer.byteLength(json ?? '') > limit) throw tooLarge();
+  return json;
 };
 
 /** JSON parsers are recursive and limited in depth. All of them can read this many levels. */

@@ -30,6 +30,8 @@ describe('checkEvent', () => {
     for (const data of [
       wrapped(60, (inner) => ({ left: inner, right: inner })),
       { texts: Array.from({ length: 100_000 }, () => text) },
+      { file: Buffer.alloc(200 * 2 ** 20) },
+      { files: [new Uint8Array(200 * 2 ** 20)] },
       { sparse: Object.assign([], { 100_000_000: 1 }) },
     ])
       expect(await check(data)).to.equal('InvalidValue: data: must have at most 1 MiB as JSON');

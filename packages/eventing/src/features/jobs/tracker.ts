@@ -17,6 +17,7 @@ import { type CloudEvent, scheduleSource, timerSource } from '../../core/event.j
 import { extensionsOf } from '../../core/extensions.js';
 import type { Failure, Message } from '../../core/ports.js';
 import { toText } from '../../core/thrown.js';
+import { stringifyWithin } from '../../core/validation.js';
 import type { Attempt } from '../../engine/attempt.js';
 import type { Work } from '../../engine/tasks.js';
 import { leaveHandlerRole } from '../../postgres/roles.js';
@@ -241,9 +242,8 @@ export class Tracker {
     const { result } = attempt;
     if (result === undefined) return undefined;
     try {
-      const json = JSON.stringify(result) as string | undefined;
+      const json = stringifyWithin('result', result, maxResultBytes, () => new RangeError('it is larger than 64 KiB as JSON'));
       if (json === undefined) throw new TypeError(`a ${typeof result} is not JSON`);
-      if (Buffer.byteLength(json) > maxResultBytes) throw new RangeError('it is larger than 64 KiB as JSON');
       return json;
     } catch (cause) {
       this.reportLostResult(attempt, `is stored as null: ${toText(cause)}`, cause);

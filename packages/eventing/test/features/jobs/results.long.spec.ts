@@ -74,7 +74,8 @@ describe('A tracked job', () => {
       });
 
       it('is done without a result that cannot be stored', async () => {
-        for (const [eventId, result] of Object.entries({ big: 'x'.repeat(65_536), bigint: 1n, function: () => 1 })) {
+        const results = { big: 'x'.repeat(65_536), file: Buffer.alloc(200 * 2 ** 20), bigint: 1n, function: () => 1 };
+        for (const [eventId, result] of Object.entries(results)) {
           await add(eventId, () => result);
           expect(await job(eventId, hour)).to.include({ state: 'done', result: null });
           await until(() => services.errors.all.some((error) => error.includes(`thing.made ${eventId} is stored as null`)));
@@ -303,4 +304,25 @@ describe('A handler', () => {
         expect(tenants).to.deep.equal(['a', 'a']);
       }, transport),
     );
+});
+
+describe('A service with many consumers that track jobs', () => {
+  it(
+    'starts without a warning about listeners',
+    withServices(async (services) => {
+      const warnings: string[] = [];
+      const note = ({ name }: Error) => warnings.push(name);
+      const shop = services.open();
+      for (let n = 0; n < 12; n += 1) shop.consumer(`work${n}`, { trackJobs: true }).on('thing.made', () => n);
+      process.on('warning', note);
+      try {
+        await shop.start();
+        await publish(services, shop, ['a1']);
+        expect(await shop.getJob({ consumer: 'work11', eventId: 'a1', waitMs: 60_000 })).to.include({ result: 11 });
+      } finally {
+        process.off('warning', note);
+      }
+      expect(warnings).not.to.include('MaxListenersExceededWarning');
+    }),
+  );
 });
