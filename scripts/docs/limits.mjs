@@ -23,6 +23,8 @@ const limits = {
       'KiB',
       'Left out',
     ],
+    ['Message of an error in a dead letter', 'eventing/core/thrown maxMessageLength', 'characters', 'Shortened'],
+    ['Stack in a dead letter', 'eventing/core/thrown maxStackBytes', 'KiB', 'Shortened'],
     ['Error in the headers of a dead letter', 'eventing/transports/rabbitmq/messages maxBytes.error', 'KiB', 'Shortened'],
     ['Stack in the headers of a dead letter', 'eventing/transports/rabbitmq/messages maxBytes.stack', 'KiB', 'Shortened'],
     ['Result of a tracked job, as JSON', 'eventing/features/jobs/tracker maxResultBytes', 'KiB', 'Stored as null, and reported'],

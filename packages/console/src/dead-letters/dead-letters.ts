@@ -88,7 +88,7 @@ export const readLetters = async (
 
 const maxBytes = 64 * 1024 * 1024;
 
-/** Counts the letters that match a selection, and keeps those to act on: at most `limit`, and at most 64 MiB of bodies. */
+/** Counts the letters that match a selection, and keeps those to act on: at most `limit`, and at most 64 MiB of bodies and stacks. */
 export class ChosenLetters<Item> {
   readonly items: Item[] = [];
   matched = 0;
@@ -100,7 +100,7 @@ export class ChosenLetters<Item> {
     const { matches, limit } = this.selection;
     if (!matches(letter)) return;
     this.matched += 1;
-    this.bytes += letter.body.length;
+    this.bytes += letter.body.length + letter.stack.length;
     // The first letter is kept whatever its size, or it could never be chosen.
     const fits = this.items.length === 0 || this.bytes <= maxBytes;
     if (fits && this.items.length < limit) this.items.push(item);

@@ -1,4 +1,11 @@
-import { firstMebibyte, moveLettersToJobs, type Queryable, retryHeldEvent, senderHeaders } from '@ordermill/eventing/internal';
+import {
+  firstMebibyte,
+  moveLettersToJobs,
+  type Queryable,
+  retryHeldEvent,
+  senderHeaders,
+  shortenMessage,
+} from '@ordermill/eventing/internal';
 import { DomainError } from '@ordermill/kernel';
 import { findHoldingLetters } from '../consumers/held-events.js';
 import type { ServiceDatabase } from '../database/service-database.js';
@@ -45,7 +52,8 @@ export abstract class StoredDeadLetters<Database extends Queryable = Queryable> 
       const sentBefore = new Set(this.sent.keys());
       const rows = await readPage(this.databaseOf(serviceOf(service)), service, after);
       for (const { position, envelope, found: _found, ...row } of rows) {
-        const letter = { ...row, ...originOf(envelope), service, id: `${service}.${row.id}` };
+        // Lists hold many errors, and older rows have them at any length. The stack still has the whole message.
+        const letter = { ...row, ...originOf(envelope), error: shortenMessage(row.error), service, id: `${service}.${row.id}` };
         if (!sentBefore.has(letter.id) && !this.sent.has(letter.id)) visit(letter);
         after = position;
       }
@@ -112,7 +120,7 @@ const readPage = (database: Queryable, consumer: string, after: string): Promise
   database.query<Row>({
     text: `select id::text as position, letter_id::text as id, body, type, subject, event_id as "eventId", reason, error, stack, tries,
              first_failed_at as "firstFailedAt", parked_at as "failedAt", envelope, found
-           from ${firstMebibyte(nextLetters, 'place', 'octet_length(body)')}`,
+           from ${firstMebibyte(nextLetters, 'place', 'octet_length(body) + octet_length(error) + octet_length(stack)')}`,
     values: [consumer, after],
   });
 

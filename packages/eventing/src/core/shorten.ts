@@ -8,7 +8,8 @@ export const shorten = (text: string, maxLength: number): string => {
   // A cut can fall between the two halves of an emoji.
   const start = text.slice(0, half).replace(/\p{Surrogate}$/u, '');
   const end = text.slice(-half).replace(/^\p{Surrogate}/u, '');
-  return start + gap + end;
+  // With `+`, the result would refer to the whole text, and keep it in memory.
+  return [start, gap, end].join('');
 };
 
 /** Like `shorten`, for a limit in bytes of UTF-8. */

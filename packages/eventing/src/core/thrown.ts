@@ -16,9 +16,17 @@ const causedBy = '\ncaused by ';
 /** With these limits, all parts fit into the 8 KiB that a dead letter on RabbitMQ has for its stack. */
 const limits = { visitedCauses: 100, keptCauses: 6, ownStackBytes: 2_500, causeBytes: 900, causeLineLength: 400 };
 
+/** A message can quote a whole response or statement. */
+const maxMessageLength = 8_000;
+const maxStackBytes = 32 * 1024;
+
+export const shortenMessage = (message: string): string => shorten(message, maxMessageLength);
+
 export const describeError = (value: unknown): Description => {
-  const error = headlineOf(value);
-  const stack = isErrorSafely(value) ? readText(value, 'stack') : '';
+  const headline = headlineOf(value);
+  const error = shortenMessage(headline);
+  const withShortMessage = isErrorSafely(value) ? readText(value, 'stack').replace(headline, () => error) : '';
+  const stack = shortenStack(withShortMessage, error, maxStackBytes);
   const causes = findCauses(value).map(describeCause).filter(Boolean);
   if (causes.length === 0) return { error, stack };
   // Leave out the middle of a long list, because the last cause is the one that says why.
@@ -109,7 +117,7 @@ const findCauses = (value: unknown): readonly unknown[] => {
 
 /** Keeps only the name, code, message and stack, because other properties can hold credentials. Empty if the cause has none of them. */
 const describeCause = (cause: unknown): string => {
-  const message = toOneLine(typeof cause === 'string' ? cause : readText(cause, 'message'));
+  const message = toOneLine(shortenMessage(typeof cause === 'string' ? cause : readText(cause, 'message')));
   const code = readText(cause, 'code');
   const label = [readText(cause, 'name'), message.includes(code) ? '' : `[${code}]`].filter(Boolean).join(' ');
   const line = shorten(toOneLine([label, message].filter(Boolean).join(': ')), limits.causeLineLength);

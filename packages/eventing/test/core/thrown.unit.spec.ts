@@ -1,3 +1,5 @@
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
 import { expect } from 'chai';
 import fc from 'fast-check';
 import { isConnectionError, isLocked, isOutage, messageOf, sqlStateOf } from '../../src/core/database-client.js';
@@ -83,6 +85,21 @@ describe('the description of an error', () => {
 
     expect(description.stack.length).to.be.below(8_192);
     expect(errorTextOf(withRootCause(description))).to.match(/\(caused by Error: the disk is full\)$/);
+  });
+
+  it('keeps both ends of a huge message, but not the message itself in memory', async () => {
+    const program = `
+      import { describeError } from '${new URL('../../src/core/thrown.js', import.meta.url).href}';
+      const kept = Array.from({ length: 50 }, (_, n) => describeError(new Error('start' + String(n).padEnd(2_000_000) + 'end')));
+      process.stdout.write(JSON.stringify(kept[0]));`;
+    const options = ['--max-old-space-size=64', '--input-type=module', '--eval', program];
+    const { stdout } = await promisify(execFile)(process.execPath, options);
+    const { error, stack } = JSON.parse(stdout) as { error: string; stack: string };
+
+    expect(error)
+      .to.match(/^Error: start0 +\[\.\.\.\] +end$/)
+      .and.have.length.at.most(8_000);
+    expect(stack).to.include(`${error}\n    at `).and.have.length.below(10_000);
   });
 
   it('does not repeat a long cause that the error quotes', () => {
