@@ -53,6 +53,8 @@ export const createHttpUpstream = (options: HttpUpstreamOptions): Upstream => {
     if (buffer instanceof RetryableBody) buffer.sendTo(outgoing, socket, connectMs);
   });
   proxy.on('proxyRes', (incoming, _request, response) => {
+    // In newer versions of Node.js, `pipeline` would throw here, and end the process.
+    if (response.destroyed) return void incoming.destroy();
     removeHopByHopHeaders(incoming.headers);
     response.writeHead(incoming.statusCode ?? 502, incoming.statusMessage, incoming.headers);
     // A stream may have nothing to say yet. Other responses send their headers and their body in one write.
@@ -79,6 +81,8 @@ export const createHttpUpstream = (options: HttpUpstreamOptions): Upstream => {
 
   return {
     listener: (request, response) => {
+      // The client can leave while its session is checked, and the proxy would not notice that any more.
+      if (response.destroyed) return;
       removeHopByHopHeaders(request.headers);
       request.headers['keep-alive'] = `timeout=${idleSeconds}`;
       // Without this, the service would read the next request as the body that the gateway does not forward.

@@ -5,6 +5,7 @@ import { once } from 'node:events';
 import { get, type IncomingMessage, request, type RequestListener, type ServerResponse } from 'node:http';
 import { json, text } from 'node:stream/consumers';
 import sinon from 'sinon';
+import { createHttpUpstream } from '../src/upstream.js';
 import { blockedUrl, type Echo, echo, echoed, gatewayTo, listening, unusedUrl } from './support/servers.js';
 import { listeningOverTls, trustCertificate } from './support/tls.js';
 
@@ -26,6 +27,28 @@ describe('HTTP upstream', () => {
       new URL(service).host,
     );
     expect(body).to.equal('{"ü":1}');
+  });
+
+  it('does not forward a request whose client has left, and keeps serving', async () => {
+    const received: (string | undefined)[] = [];
+    const service = await listening(({ url }, response) => void response.end(String(received.push(url))));
+    const upstream = createHttpUpstream({ name: 'order', urls: [service], log: createLogger('silent') });
+    const leaving = new AbortController();
+    let hasLeft = false;
+    const url = await listening((incoming, response) => {
+      if (incoming.url !== '/left') return upstream.listener(incoming, response);
+      leaving.abort();
+      void once(response, 'close').then(() => {
+        upstream.listener(incoming, response);
+        hasLeft = true;
+      });
+    });
+    await (await fetch(`${url}/before`)).text();
+    await fetch(`${url}/left`, { signal: leaving.signal }).catch(() => undefined);
+    await until(() => hasLeft);
+
+    expect((await fetch(`${url}/after`)).status).to.equal(200);
+    expect(received).to.deep.equal(['/before', '/after']);
   });
 
   it('uses TLS for an https URL, and requires a trusted certificate', async () => {
