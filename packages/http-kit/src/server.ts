@@ -36,6 +36,7 @@ export class HttpServer {
         this.socketsThatCloseSoon.add(request.socket);
         this.gatewayRequests += 1;
       }
+      // A response that waits behind another has no socket yet.
       if (!response.socket) this.pipeliningSockets.add(request.socket);
       this.responses.add(response);
       if (this.draining) response.setHeader('Connection', 'close');
@@ -105,7 +106,7 @@ export class HttpServer {
     clearTimeout(deadline);
   }
 
-  /** Node.js never closes a response that still waits behind another when its connection ends, so whatever waits for that would stay in memory. */
+  /** Node.js 20 does not close a response that still waits behind another when its connection ends, so whatever waits for that would stay in memory. */
   private closeWaitingResponses(socket: Socket): void {
     for (const response of this.responses)
       if (response.req.socket === socket && !response.socket) response.destroy().emit('close');

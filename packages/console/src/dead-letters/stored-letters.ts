@@ -52,7 +52,7 @@ export abstract class StoredDeadLetters<Database extends Queryable = Queryable> 
       const sentBefore = new Set(this.sent.keys());
       const rows = await readPage(this.databaseOf(serviceOf(service)), service, after);
       for (const { position, envelope, found: _found, ...row } of rows) {
-        // Lists hold many errors, and older rows have them at any length. The stack still has the whole message.
+        // Lists hold many errors, and older rows have them at any length. The stack of such a row still has the whole message.
         const letter = { ...row, ...originOf(envelope), error: shortenMessage(row.error), service, id: `${service}.${row.id}` };
         if (!sentBefore.has(letter.id) && !this.sent.has(letter.id)) visit(letter);
         after = position;

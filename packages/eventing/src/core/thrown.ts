@@ -25,8 +25,8 @@ export const shortenMessage = (message: string): string => shorten(message, maxM
 export const describeError = (value: unknown): Description => {
   const headline = headlineOf(value);
   const error = shortenMessage(headline);
-  const withShortMessage = isErrorSafely(value) ? readText(value, 'stack').replace(headline, () => error) : '';
-  const stack = shortenStack(withShortMessage, error, maxStackBytes);
+  const stackWithShortMessage = isErrorSafely(value) ? readText(value, 'stack').replace(headline, () => error) : '';
+  const stack = shortenStack(stackWithShortMessage, error, maxStackBytes);
   const causes = findCauses(value).map(describeCause).filter(Boolean);
   if (causes.length === 0) return { error, stack };
   // Leave out the middle of a long list, because the last cause is the one that says why.

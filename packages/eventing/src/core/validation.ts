@@ -158,24 +158,30 @@ const jsonOf = (field: string, data: object): string => {
 export const stringifyWithin = (field: string, whole: unknown, limit: number, tooLarge: () => Error): string | undefined => {
   const parents: unknown[] = [];
   let minBytes = 0;
-  const isLongList = (value: unknown): boolean => (Array.isArray(value) || types.isTypedArray(value)) && value.length > limit;
+  // A Buffer turns itself into an array of numbers before the replacer sees it, so its parent is checked.
+  const isLargeBuffer = (value: unknown): boolean => Buffer.isBuffer(value) && value.length > limit;
+  const isPlainlyTooLarge = (value: object): boolean => {
+    if (types.isTypedArray(value)) return value.length > limit;
+    if (Array.isArray(value)) return value.length > limit || value.some(isLargeBuffer);
+    // Reading the properties themselves would run their getters twice.
+    return Object.keys(value).some((key) => isLargeBuffer(Object.getOwnPropertyDescriptor(value, key)?.value));
+  };
   function replacer(this: unknown, key: string, value: unknown): unknown {
-    if (typeof value === 'bigint') throw new TypeError(`"${key}" is a BigInt; pass it as text`);
+    if (typeof value === 'bigint') throw new TypeError(`"${key || field}" is a BigInt; pass it as text`);
     // A lower bound of the size: an element needs a character and a comma, and a field needs its name in quotes, unless JSON omits it.
     if (Array.isArray(this)) minBytes += 2;
     else if (value !== undefined && typeof value !== 'function' && typeof value !== 'symbol') minBytes += key.length + 2;
     if (typeof value === 'string') minBytes += value.length;
     if (minBytes > limit) throw tooLarge();
     if (typeof value !== 'object' || value === null) return value;
-    // This looks ahead, because a Buffer turns itself into an array of numbers before the replacer sees it.
-    if (isLongList(value) || (Array.isArray(value) ? value : Object.values(value)).some(isLongList)) throw tooLarge();
+    if (isPlainlyTooLarge(value)) throw tooLarge();
     // The replacer is not told when an object ends, so this drops the ended ones. What remains is the path to `value`.
     while (parents.length > 0 && parents.at(-1) !== this) parents.pop();
     // The envelope is one more level.
     if (parents.push(value) >= maxNesting) throw new InvalidValue(`${field}: is nested too deeply`);
     return value;
   }
-  if (isLongList(whole)) throw tooLarge();
+  if (isLargeBuffer(whole)) throw tooLarge();
   const json = JSON.stringify(whole, replacer) as string | undefined;
   if (Buffer.byteLength(json ?? '') > limit) throw tooLarge();
   return json;

@@ -29,7 +29,7 @@ export class StartReports {
   /** Returns the job with a message that tells when its handler starts. */
   follow(claimed: Job, turnId: string): Job {
     const turn = this.unstarted.get(turnId) ?? { group: claimed.group ?? '', unsettled: new Set<Job>() };
-    const onStart = (): void => this.report(turnId, turn, true);
+    const onStart = (): void => this.report(turnId, turn, 'starting');
     const isTurnUsed = (): boolean => this.unstarted.get(turnId) !== turn;
     const job = { ...claimed, message: claimed.message && { ...claimed.message, onStart, isTurnUsed } };
     turn.unsettled.add(job);
@@ -39,7 +39,7 @@ export class StartReports {
 
   settled(job: Job): void {
     for (const [turnId, turn] of this.unstarted)
-      if (turn.unsettled.delete(job) && turn.unsettled.size === 0) this.report(turnId, turn, false);
+      if (turn.unsettled.delete(job) && turn.unsettled.size === 0) this.report(turnId, turn, 'unused');
   }
 
   unsent(): readonly StartReport[] {
@@ -53,7 +53,7 @@ export class StartReports {
     for (const { turn } of reports) this.reports.delete(turn);
   }
 
-  private report(turnId: string, turn: Turn, isStarting: boolean): void {
+  private report(turnId: string, turn: Turn, state: 'starting' | 'unused'): void {
     if (this.unstarted.get(turnId) !== turn) return;
     this.unstarted.delete(turnId);
     const record = (startedAt?: number): void => {
@@ -61,7 +61,7 @@ export class StartReports {
       this.onReport(turn.group);
     };
     // By the next microtask the handler has certainly started, even if the process was suspended in between.
-    if (isStarting) queueMicrotask(() => record(performance.now()));
+    if (state === 'starting') queueMicrotask(() => record(performance.now()));
     else record();
   }
 }

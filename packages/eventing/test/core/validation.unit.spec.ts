@@ -37,6 +37,14 @@ describe('checkEvent', () => {
       expect(await check(data)).to.equal('InvalidValue: data: must have at most 1 MiB as JSON');
   });
 
+  it('runs a getter once, and lets a long list choose its own JSON', async () => {
+    let reads = 0;
+    const list = Object.assign([], { length: 2 ** 21, toJSON: () => 'many' });
+    const data = Object.defineProperty({ list }, 'id', { enumerable: true, get: () => (reads += 1) });
+    const checked = await checkEvent({ type: 'cart.filled', subject: 'c', data }, () => undefined, undefined);
+    expect(checked.data).to.deep.equal({ list: 'many', id: 1 });
+  });
+
   it('takes exactly 1 MiB', async () => {
     const ofBytes = (bytes: number) => ({ a: 'x'.repeat(bytes - '{"a":""}'.length), omitted: undefined });
     expect(await check(ofBytes(2 ** 20))).to.equal('valid');
