@@ -17,7 +17,7 @@ import {
   until,
 } from '../../src/index.js';
 
-const unitSpec = join(repository, 'packages/service-kit/test/service/module.unit.spec.ts');
+const unitSpec = join(repository, 'packages/service-kit/test/service/kernel-ports.unit.spec.ts');
 const databaseSpec = join(repository, 'packages/voucher-core/test/adapters/postgres/repositories.int.spec.ts');
 const brokerSpec = join(repository, 'packages/operations/test/commands.long.spec.ts');
 const longSpec = 'cron/planned-times.long.spec.ts';
@@ -40,7 +40,12 @@ describe('npm test', () => {
     ['runs a named quick spec with the step long too', ['long', unitSpec, longSpec], 0, '\n3 passed'],
     ['runs the long specs of a named folder', [dirname(longSpecPath), '--grep', 'each time of day once'], 0, '\n1 passed'],
     ['runs only the named steps of a folder', [dirname(longSpecPath), 'unit', '--grep', 'each time of day once'], 1, 'no test'],
-    ['runs one test of a package', ['unit', '--package', 'service-kit', '--grep', 'missing binding'], 0, '\n1 passed'],
+    [
+      'runs one test of a package',
+      ['unit', '--package', 'service-kit', '--grep', 'a time that an event can store'],
+      0,
+      '\n1 passed',
+    ],
     ['fails when no title matches', [unitSpec, '--grep', 'start('], 1, 'no test matches'],
     ['fails for an unknown spec', ['nothing.spec.ts'], 1, 'neither a step nor a spec'],
     ['fails for a shard that does not exist', ['--shard', '4/3'], 1, '--shard must be'],
