@@ -136,8 +136,27 @@ for (const { parameters = [] } of Object.values(spec.paths).flatMap(Object.value
     delete parameter.schema.default;
   }
 
+// The document with only one path or component, and the components that it refers to.
+const excerptOf = (whole, keys) => {
+  const excerpt = { ...whole, paths: {}, components: {} };
+  const add = ([section, group, name]) => {
+    const [from, to, key] = name ? [whole[section][group], (excerpt[section][group] ??= {}), name] : [whole[section], excerpt[section], group];
+    if (from?.[key] === undefined || key in to) return;
+    to[key] = from[key];
+    for (const [reference] of JSON.stringify(to[key]).matchAll(/(?<="#[/])components[/][^"]+/g)) add(reference.split('/'));
+  };
+  add(keys[0] === 'paths' ? keys.slice(0, 2) : keys);
+  return excerpt;
+};
+
+// Swagger UI converts the whole document whenever it resolves a part of it, which takes seconds.
+const resolveInExcerpts = ({ fn: { resolveSubtree } }) => ({
+  fn: { resolveSubtree: (whole, keys, options) => resolveSubtree(excerptOf(whole, keys), keys, options) },
+});
+
 SwaggerUIBundle({
   spec,
+  plugins: [resolveInExcerpts],
   dom_id: '#reference',
   deepLinking: true,
   displayRequestDuration: true,

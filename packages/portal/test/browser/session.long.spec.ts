@@ -65,7 +65,10 @@ describe('A session in the portal', () => {
     await expect(notice).toContainText('You are not signed in');
     await notice.getByRole('link', { name: 'Sign in' }).click();
     await page.getByRole('button', { name: 'Continue as demo' }).click();
+    await operation.waitFor();
     await operation.getByText('List your orders').click();
+    // This field is in a schema that the operation only refers to.
+    await expect(operation).toContainText('shippingAddress');
     const answer = page.waitForResponse((response) => response.url().includes('/api/orders'));
     await operation.getByRole('button', { name: 'Execute' }).click();
     // No optional parameter is sent.
